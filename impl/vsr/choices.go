@@ -178,7 +178,6 @@ func checksumsOf(headers []wire.PrepareHeader) (checksums []wire.Checksum) {
 	return checksums
 }
 
-// commitChoices returns the choices of a commit, or nil if none are recorded.
 func (r *Replica) commitChoices(oks replicaSet) *Choices {
 	if !r.config.RecordChoices {
 		return nil
@@ -186,7 +185,6 @@ func (r *Replica) commitChoices(oks replicaSet) *Choices {
 	return &Choices{Quorum: oks.members()}
 }
 
-// mergeChoices returns the choices of the merge that has just been accepted, or nil.
 func (r *Replica) mergeChoices(votes []*wire.DoViewChange) *Choices {
 	if !r.config.RecordChoices {
 		return nil
@@ -203,7 +201,6 @@ func (r *Replica) mergeChoices(votes []*wire.DoViewChange) *Choices {
 	}
 }
 
-// readChoices returns the choices of an answered read, or nil.
 func (r *Replica) readChoices(level ReadLevel) *Choices {
 	if !r.config.RecordChoices {
 		return nil

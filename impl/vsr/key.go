@@ -182,7 +182,6 @@ func (k *keyWriter) result(x *RequestResult) {
 	k.bytes(x.Body)
 }
 
-// ids encodes a set of prepares, in sorted order.
 func (k *keyWriter) ids(ids []wire.PrepareID) {
 	sorted := slices.Clone(ids)
 	slices.SortFunc(sorted, func(a, b wire.PrepareID) int {

@@ -168,7 +168,6 @@ func (r *Replica) tellCommit(m *wire.PreVote) {
 	}
 }
 
-// countGrant records a grant, and starts the view change once a quorum has granted.
 func (r *Replica) countGrant(from wire.ReplicaID) {
 	r.preVote.granted.add(uint8(from))
 	if r.preVote.granted.count() >= r.quorums.ViewChange {

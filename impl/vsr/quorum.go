@@ -12,8 +12,9 @@ type Quorums struct {
 	Nack int
 }
 
-// QuorumsOf returns the quorums of n replicas, 1 to 7, as Apache Iggy has them: replication
-// min(3, ceil(n/2)) and 2 for two replicas; the others n - replication + 1.
+// QuorumsOf returns the quorums of n replicas, 1 to 7, as Apache Iggy has them. Replication is
+// min(3, ceil(n/2)), and the other two are n - Replication + 1. Two replicas are an exception: both
+// are needed to commit and to change the view, and one nack is enough.
 func QuorumsOf(n int) Quorums {
 	if n == 2 {
 		return Quorums{Replication: 2, ViewChange: 2, Nack: 1}
@@ -33,7 +34,6 @@ func (s *replicaSet) add(r uint8)     { *s |= 1 << r }
 func (s replicaSet) has(r uint8) bool { return s&(1<<r) != 0 }
 func (s replicaSet) count() int       { return bits.OnesCount8(uint8(s)) }
 
-// members lists the set in ascending order.
 func (s replicaSet) members() []int {
 	var out []int
 	for r := range 8 {

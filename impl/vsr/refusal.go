@@ -20,9 +20,9 @@ const (
 	RefuseStale                           // a message of an older view
 	RefuseNewer                           // a message of a newer view; the replica requests its log
 	RefuseStatus                          // a message that does not apply in this status
-	RefuseUnknownOp                       // a PrepareOK for a prepare outside the pipeline
+	RefuseUnknownOp                       // names an op outside the pipeline, or no stored checkpoint
 	RefusePrepare                         // a prepare; its class gives the reason (R8)
-	RefuseUnsolicited                     // a StartView without this boot's incarnation (R4)
+	RefuseUnsolicited                     // an unwanted StartView (R4), or checkpoint chunk or offer
 	RefuseRepeated                        // a duplicate, such as of a vote
 	RefuseBrokenLog                       // a log that does not begin at its base, or is no hash chain
 	RefuseDivergence                      // a log without an op that was executed here

@@ -15,7 +15,6 @@ func (RepeatState) isInput() {}
 // storing reports whether a state record with an unchanged log view is being stored.
 func (b *rebase) storing() bool { return !b.to.IsZero() || b.repeating }
 
-// repeatState writes the state record that RepeatState asked for, if any.
 func (r *Replica) repeatState() {
 	if !r.rebase.repeat {
 		return

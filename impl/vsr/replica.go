@@ -325,7 +325,6 @@ func (r *Replica) isBackup() bool {
 	return r.status == StatusNormal && r.primaryOf(r.view) != r.config.Replica
 }
 
-// send queues a message to one replica, unless that replica is not a member.
 func (r *Replica) send(to wire.ReplicaID, m wire.Message) {
 	if r.nodes.Has(to) {
 		r.out.Messages = append(r.out.Messages, Envelope{To: to, Message: m})
@@ -379,7 +378,6 @@ func (r *Replica) checkInvariants() {
 	}
 }
 
-// violated panics with a broken invariant and the state that breaks it.
 func (r *Replica) violated(invariant, format string, args ...any) {
 	panic(fmt.Sprintf("vsr: replica %d violates %q: %s; status=%s view=%d log_view=%d head=%d "+
 		"commit=%d/%d", r.config.Replica, invariant, fmt.Sprintf(format, args...), r.status,

@@ -41,7 +41,6 @@ func (s *stash) keep(p *wire.Prepare, next wire.Op) bool {
 	return true
 }
 
-// take removes and returns the prepare of an op, nil if it is not held.
 func (s *stash) take(op wire.Op) *wire.Prepare {
 	slot := &s[op%stashOps]
 	p := *slot

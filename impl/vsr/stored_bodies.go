@@ -53,7 +53,6 @@ func searchPage(page []wire.PrepareID, op wire.Op) int {
 	return i
 }
 
-// at returns the bodies of op.
 func (b storedBodies) at(op wire.Op) []wire.PrepareID {
 	i, found := b.findPage(op)
 	if !found {
@@ -94,7 +93,6 @@ func (b *storedBodies) remove(id wire.PrepareID) {
 	}
 }
 
-// release forgets everything up to op.
 func (b *storedBodies) release(op wire.Op) {
 	if op <= b.base {
 		return

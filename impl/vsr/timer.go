@@ -62,13 +62,11 @@ func (t *timer) soon() {
 
 func (t *timer) stop() { t.running = false }
 
-// due reports whether the timer is stopped or has run out.
 func (t *timer) due() bool { return !t.running || t.left <= 0 }
 
 // ranOut reports whether the timer has fired, and has not been armed again.
 func (t *timer) ranOut() bool { return t.running && t.left <= 0 }
 
-// fired counts one tick and reports whether the timer has run out.
 func (t *timer) fired() bool {
 	if !t.running {
 		return false

@@ -34,7 +34,6 @@ func (u unstored) within(l log) unstored {
 	return u[:len(u)-len(u.above(l.head()))].above(l.base.Op)
 }
 
-// set records whether the body of an op is stored.
 func (u *unstored) set(op wire.Op, stored bool) {
 	switch i, listed := slices.BinarySearch(*u, op); {
 	case listed && stored:

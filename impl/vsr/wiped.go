@@ -69,7 +69,7 @@ func (r *Replica) abstain(m *wire.StartViewChange) {
 
 // mayAbstain reports whether a quorum of the others has left for the view of m. A sender that seals
 // its views (seal.go) reports that in m.Sealed. For other senders, mayAbstain counts the
-// StartViewChange messages.
+// StartViewChange messages, but only once the pre-vote shows that the cluster allows blank votes.
 func (r *Replica) mayAbstain(m *wire.StartViewChange) bool {
 	if !m.Incarnation.IsZero() {
 		return m.Sealed

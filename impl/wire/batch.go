@@ -13,7 +13,7 @@ import (
 //	8  requests, one behind the other, each:
 //	     0  client            16
 //	    16  request_checksum  16
-//	    32  request            8
+//	    32  request            8   the request number
 //	    40  session            8
 //	    48  body_size          4
 //	    52  user_id            4
@@ -205,7 +205,6 @@ func checkBatched(b []byte, m *Request) *FrameError {
 	return checkRequest(m)
 }
 
-// checkBatch refuses a prepare of [OperationBatch] that is not a valid batch.
 func checkBatch(p *Prepare) *FrameError {
 	if p.Header.Operation != OperationBatch {
 		return nil

@@ -11,7 +11,7 @@ type PreVote struct {
 	// View is the view that the asking replica wants to leave. A grant repeats it.
 	View    View
 	Replica ReplicaID
-	// Granted marks the answer. A replica that wants to stay does not answer.
+	// Granted marks the answer. There is no negative answer.
 	Granted bool
 	// Commit is the asking replica's commit number, and 0 in a grant.
 	Commit Op

@@ -84,7 +84,6 @@ func putU128(b []byte, offset int, v Uint128) {
 func getOp(b []byte, offset int) Op     { return Op(getU64(b, offset)) }
 func putOp(b []byte, offset int, op Op) { putU64(b, offset, uint64(op)) }
 
-// getID decodes a prepare's identity: an op followed by a checksum.
 func getID(b []byte, offset int) PrepareID {
 	return PrepareID{Op: getOp(b, offset), Checksum: Checksum(getU128(b, offset+8))}
 }

@@ -39,7 +39,7 @@ type Request struct {
 	// RequestChecksum distinguishes a retry from a different request with the same number. Zero
 	// disables that check.
 	RequestChecksum Checksum
-	Timestamp       uint64 // the client's clock, for information only
+	Timestamp       uint64 // the primary's host overwrites it with its own clock
 	Operation       Operation
 	UserID          uint32
 	Code            uint32 // what a NonReplicated request asks; else zero
@@ -145,7 +145,7 @@ type StartViewChange struct {
 	View    View
 	Replica ReplicaID
 	// Incarnation identifies the sender's boot. It and the fields below are zero unless the sender
-	// seals a view before it votes, as it does from feature level 5 on (R16). To seal a view is to
+	// seals a view before it votes, as it does from feature level 5 on (R38). To seal a view is to
 	// confirm that all members of a view-change quorum have been in it at the same time.
 	Incarnation Incarnation
 	// Round, if it is not 0, makes the message a question or an answer. The question asks whether the

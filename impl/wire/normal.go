@@ -71,7 +71,6 @@ func DecodePrepareHeader(b []byte) (PrepareHeader, error) {
 	return h, nil
 }
 
-// getSealedHeader verifies the checksum of a prepare's header, and decodes that header.
 func getSealedHeader(b []byte, h *PrepareHeader) *FrameError {
 	if refused := checkHeaderChecksum(b); refused != nil {
 		return refused

@@ -6,12 +6,13 @@ import "fmt"
 // is still current (R19). This file has the request and the answer of that round.
 
 // ConfirmView asks a replica whether it is still in View. The answer counts for the reads that
-// arrived at the primary before it asked.
+// arrived at the primary before it asked. A replica that has lost its disk also sends a
+// ConfirmView, before it rejoins a view (R16).
 type ConfirmView struct {
 	Cluster ClusterID
 	Group   GroupID
 	View    View
-	Replica ReplicaID // the primary of View
+	Replica ReplicaID // the replica that asks
 	// Incarnation and Round identify the round, so that an answer to a round of an earlier boot
 	// confirms no read of this boot (R4). Rounds are numbered from 1 at each boot.
 	Incarnation Incarnation

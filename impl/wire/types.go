@@ -6,7 +6,8 @@ import "fmt"
 // exist.
 type GroupID uint64
 
-// ReplicaID is a replica's place in its group, 0-based: a group of n has 0 to n-1.
+// ReplicaID is a replica's place in its group, 0-based: a group of n has 0 to n-1. After a change
+// of members, the numbers can have gaps.
 type ReplicaID uint8
 
 // NoReplica is what [Message.From] returns for a message that no replica sent. It is above every

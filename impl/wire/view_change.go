@@ -16,9 +16,10 @@ const (
 
 var startViewChangeReserved = []span{{145, 224}}
 
-// unsealedReserved are the bytes that must be zero in a StartViewChange without an incarnation. The
-// sender of such a message does not seal views (see [StartViewChange]), so it uses only the group.
-var unsealedReserved = []span{{136, 256}}
+// groupOnlyReserved are the bytes that must be zero in a StartViewChange without an incarnation.
+// The sender of such a message does not seal views (see [StartViewChange]), so it uses only the
+// group.
+var groupOnlyReserved = []span{{136, 256}}
 
 func putStartViewChange(frame []byte, m *StartViewChange) {
 	putGroup(frame, startViewChangeGroup, m.Group)
@@ -32,7 +33,7 @@ func getStartViewChange(frame []byte) (Message, *FrameError) {
 	incarnation := Incarnation(getU128(frame, startViewChangeIncarnation))
 	reserved := startViewChangeReserved
 	if incarnation.IsZero() {
-		reserved = unsealedReserved
+		reserved = groupOnlyReserved
 	}
 	if refused := checkHeaderOnly(frame, reserved); refused != nil {
 		return nil, refused
@@ -72,7 +73,6 @@ const (
 // into the body instead.
 var doViewChangeReserved = []span{{161, 164}, {192, 256}}
 
-// doViewChangeBodyBytes is the size of n headers and three bit sets.
 func doViewChangeBodyBytes(n int) int { return n*HeaderBytes + 3*bitsBytes(n) }
 
 func putDoViewChange(frame []byte, m *DoViewChange) {

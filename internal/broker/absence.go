@@ -51,8 +51,9 @@ type memberTracker struct {
 	// silences has an entry for each member that a check or a report has found. It is cleared when
 	// this replica is not the primary.
 	silences map[wire.ClientID]silence
-	// drained has the encoded handovers (handover.go) whose old owner has finished, as nodes have
-	// reported them. The next tick proposes to end them, and clears the field.
+	// drained has the encoded handovers whose old owner has finished, as nodes have reported them. The
+	// next tick proposes to end them, and clears the field. In a handover, a partition's new owner
+	// waits for the old one (handover.go).
 	drained []byte
 	// handoverStarts has the tick at which this primary first saw each pending handover, or last
 	// heard of its progress.

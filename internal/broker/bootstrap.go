@@ -11,10 +11,10 @@ import (
 )
 
 // This file initializes a new cluster. The metadata's primary proposes three things in order: the
-// highest feature level; the Iggy profile (compatibility with Apache Iggy), if its data directory
-// was formatted for that; and root's first password. No client can log in before the password is
-// set, so all clients see the same profile. The password may be configured on any node, which then
-// sends its hash to the primary.
+// highest feature level, with the cluster's identity; the Iggy profile (compatibility with Apache
+// Iggy), if its data directory was formatted for that; and root's first password. No client can log
+// in before the password is set, so all clients see the same profile. The password may be
+// configured on any node, which then sends its hash to the primary.
 
 // codeFirstPassword asks the metadata's primary to prepare the cluster. Its body is the result of
 // [metadata.RootPassword], which has the hash of root's password, and not the password itself.

@@ -20,7 +20,8 @@ import (
 // members, and to list clients. This file keeps that shared table of the node's connections.
 
 // iggySilence is how long an Apache Iggy client may send nothing and remain in its consumer groups,
-// in the Iggy profile. Its SDKs send a ping every 5 s, so this is seven missed pings.
+// if the cluster imitates Apache Iggy. Iggy's SDKs send a ping every 5 s, so this is seven missed
+// pings.
 const iggySilence = 36 * time.Second
 
 // connection is the part of a [Session] that other goroutines may read. The mutex of the

@@ -160,7 +160,6 @@ func (b *Broker) executedMembers() *members.List {
 	return stored
 }
 
-// pause waits for one tick.
 func (s *Session) pause(ctx context.Context) {
 	s.broker.env.Clock.Wait(ctx, nil, s.broker.config.Tick)
 }
@@ -217,6 +216,8 @@ func (g *Group) onFence(call groups.Call) {
 	g.runtime.Answer(call, reply)
 }
 
+// fencePartitions makes the primary of each partition raise its floor and commit an op in its own
+// view. It skips partitions that are fenced already, and reports whether all are fenced now.
 func (s *Session) fencePartitions(ctx context.Context, ids []wire.GroupID) bool {
 	var unfenced []*Group
 	revisions := map[*Group]wire.Op{}

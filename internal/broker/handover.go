@@ -49,10 +49,11 @@ const (
 // tryRecordPoll records the last offset in a poll's reply. A handover of the partition then waits
 // until the consumer has stored that offset.
 //
-// It returns false if the partition may have been reassigned since the poll was routed, which a
-// metadata revision (floor) above the poll's stamp shows. The caller must then drop the reply and
-// route the poll again: this node may already have reported that the old owner is finished, and
-// both owners would process the same messages.
+// It returns false if the partition may have been reassigned since the poll was routed. That is the
+// case if the partition's latest known change in the metadata (floor) is newer than the one with
+// which the poll was routed (stamp). The caller must then drop the reply and route the poll again:
+// this node may already have reported that the old owner is finished, and both owners would process
+// the same messages.
 func (s *Session) tryRecordPoll(t target, answer []byte) bool {
 	// Nothing is recorded for a member that sends releases, or for a poll without a consumer group.
 	if s.releases || t.cursor.Partition == 0 {

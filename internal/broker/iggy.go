@@ -42,7 +42,6 @@ const (
 // profile.
 func (s *Session) usesIggyStatuses() bool { return !s.numbered && s.broker.meta.iggy.Load() }
 
-// clientStatus translates a status to the number that this client expects.
 func (s *Session) clientStatus(status protocol.Status) protocol.Status {
 	if !s.usesIggyStatuses() {
 		return status
@@ -109,7 +108,6 @@ func (s *Session) adaptResult(reply *wire.Reply) {
 	}
 }
 
-// adaptUsers converts the users in a reply to Apache Iggy's layout.
 func (s *Session) adaptUsers(code protocol.Code, payload []byte) []byte {
 	var one protocol.UserDetails
 	var all protocol.UserList

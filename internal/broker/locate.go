@@ -323,7 +323,8 @@ func (s *Session) choosePartition(
 //
 //   - Only the member that the partition is assigned to may poll it or change the group's offset.
 //   - During a handover, only the old owner may change the offset, and the new owner must wait.
-//   - Outside the Iggy profile, other clients may change the offset while the group has no members.
+//   - Other clients may change the offset while the consumer group has no members, unless the
+//     cluster imitates Apache Iggy.
 func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressing, t *target) (
 	protocol.Status, error,
 ) {

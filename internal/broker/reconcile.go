@@ -239,7 +239,6 @@ func policyOf(options topicconfig.TopicOptions) vsr.Policy {
 	return vsr.PolicyReplicated
 }
 
-// newPartition returns the state machine for a partition.
 func (b *Broker) newPartition(g metadata.Group) Machine {
 	limit := pollBytes
 	if b.meta.iggy.Load() {

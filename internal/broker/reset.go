@@ -20,8 +20,8 @@ import (
 // reads that hash from the metadata, and submits an ordinary change with it. It needs no operation
 // of its own, so it works at every feature level.
 //
-// Errors: the cluster's profile does not allow the password; the context ends, and the change may
-// still take effect.
+// Errors: the cluster imitates Apache Iggy (the Iggy profile), which limits a password's length;
+// the context ends, and the change may still take effect.
 func (b *Broker) ResetRootPassword(ctx context.Context, password string) (name string, err error) {
 	first, err := metadata.RootPassword(b.env.Random, password)
 	if err != nil {

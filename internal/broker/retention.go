@@ -288,7 +288,6 @@ func (k *retention) pendingDeletion(purges, below uint64) (wire.Operation, []byt
 	return 0, nil
 }
 
-// expiryOf returns the age at which messages expire, or 0 if they never do.
 func expiryOf(options topicconfig.TopicOptions) uint64 {
 	if options.Expiry == topicconfig.Unlimited {
 		return 0

@@ -25,7 +25,6 @@ func (h *maxRegister[T]) raise(to T) {
 	}
 }
 
-// forget resets the register to 0 if it still holds value.
 func (h *maxRegister[T]) forget(value T) { h.n.CompareAndSwap(uint64(value), 0) }
 
 // revisions records which metadata ops affect which partitions, as far as this boot knows.

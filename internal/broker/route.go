@@ -58,7 +58,6 @@ func (c *metadataCopy) listPartitions(ref protocol.TopicRef) partitionList {
 	return list
 }
 
-// findRoute returns the route to a topic, from the cache if that is current.
 func (s *Session) findRoute(ctx context.Context, ref protocol.TopicRef) (*route, error) {
 	c := s.broker.meta
 	if err := c.waitFor(ctx, s.seen); err != nil {

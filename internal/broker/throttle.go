@@ -37,7 +37,6 @@ const (
 // origin is where a login comes from. With an empty user it means the whole host.
 type origin struct{ host, user string }
 
-// originOf returns the origin of a login from a network address.
 func originOf(address, user string) origin {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {

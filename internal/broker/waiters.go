@@ -28,14 +28,12 @@ func (w *waiters) add(signal chan struct{}) (remove func()) {
 	}
 }
 
-// any reports whether the set has a channel.
 func (w *waiters) any() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.all.Len() > 0
 }
 
-// wake signals each channel without blocking.
 func (w *waiters) wake() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

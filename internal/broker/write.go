@@ -62,7 +62,6 @@ func (s *Session) isWrite(m *wire.Request) bool {
 		m.Client == s.client
 }
 
-// newWrite returns a write that must end within Config.Deadline.
 func (s *Session) newWrite(ctx context.Context, m *wire.Request, to exchange.Responder) *write {
 	w := &write{session: s, to: to, original: m, operation: m.Operation, rotation: s.roundRobin}
 	w.ctx, w.cancel = s.broker.env.Clock.WithTimeout(ctx, s.broker.config.Deadline)

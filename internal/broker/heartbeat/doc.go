@@ -3,8 +3,8 @@
 //
 // All these data are sent in fields that Apache Iggy's server and clients ignore:
 //
-//   - The login's Release text says that the client pings ([Pings]), and whether it releases its
-//     partitions itself ([Releases]).
+//   - The client's version in the login says that the client pings ([Pings]), and whether it
+//     releases its partitions itself ([Releases]).
 //   - The body of a ping keeps a busy member present ([Alive]), or releases partitions ([Release]).
 //   - The reply to a wait has the state of each awaited partition ([Progress]).
 //

@@ -48,7 +48,7 @@
 //   - The passwords in CreateUser and ChangePassword are hashes. ChangePassword's current password
 //     is the stored hash against which the given one was verified, so the operation is a
 //     compare-and-set.
-//   - CreatePersonalAccessToken is followed by the token's digest, 32 bytes.
+//   - CreateToken is followed by the token's digest, 32 bytes.
 //   - DeleteSegments is followed by the offset below which segments are dropped, 8 bytes. The node
 //     gets that offset from the partition, so a retry drops nothing more. Nodes log it as
 //     [OperationDeleteSegmentsOf], which adds the partition's replica group, 8 bytes.
@@ -57,14 +57,15 @@
 //     [OperationJoinWithHandover].
 //   - Options in Apache Iggy's spelling, such as "7 days", become numbers.
 //
-// The result of CreatePersonalAccessToken has no payload, because the secret is not in the log. The
-// admitting node adds the secret to its reply, and it cannot be retrieved later.
+// The result of CreateToken has no payload, because the secret is not in the log. The admitting
+// node adds the secret to its reply, and it cannot be retrieved later.
 //
 // # Snapshot
 //
 // Numbers are little-endian, and the figure after a field is its size in bytes. A flag is a byte
 // that is 0 or 1. A "group" without "consumer" is a replica group. A name is a length byte followed
-// by its bytes. Nothing follows the checksum.
+// by its bytes. A field such as "tokens 4" counts the items that follow, and one such as "next
+// user" is the id that the next item gets. Nothing follows the checksum.
 //
 //	 0   4  magic        "VMD2"
 //	 4  36  limits       nine, 4 bytes each, in the order of [Limits]
@@ -96,7 +97,7 @@
 //	options 4 | of each, as the clients gave them: key | kind 1 | value, as a name
 //	partitions 4 | next consumer group 4 | consumer groups 4
 //	of each partition: group 8 | created 8 | purges 8 | deleted below this offset 8
-//	of each consumer group, by id: label | next member 4 | generation 8
+//	of each consumer group, by id: label | id of the member that joined last 4 | generation 8
 //	    members 4 | of each, as they joined: id 4 | client 16
 //
 // Effective settings:

@@ -145,6 +145,7 @@ type bodyOf[T any] interface {
 	protocol.Body
 }
 
+// answered decodes body as a T, and passes it to a handler whose reply has a payload.
 func answered[T any, P bodyOf[T]](
 	body []byte, do func(*T) (protocol.Body, protocol.Status),
 ) (protocol.Body, protocol.Status) {
@@ -226,8 +227,9 @@ func (e *execution) onStream(
 }
 
 // onCreateTopic executes all three versions of the operation that creates a topic. The operation
-// decides the topic's options.Version: 0, 1 or sharesVersion. Outside the Iggy profile,
-// OperationCreateTopic3 also chooses a default segment size that suits the topic's size limit.
+// decides the topic's options.Version: 0, 1 or sharesVersion. Unless the cluster imitates Apache
+// Iggy, OperationCreateTopic3 also chooses a default segment size that suits the topic's size
+// limit.
 func (e *execution) onCreateTopic(r *protocol.CreateTopic) (protocol.Body, protocol.Status) {
 	s, status := e.findStream(r.Stream)
 	if status == protocol.StatusOK {

@@ -65,7 +65,8 @@ func (m *Machine) FindPartition(who protocol.TopicRef, partition uint32) (Group,
 }
 
 // Names returns the names of a stream, of its topic and of that topic's consumer group, by their
-// ids. A name is empty if its object does not exist.
+// ids. All three are empty if the stream or the topic does not exist, and the last if the consumer
+// group does not.
 func (m *Machine) Names(streamID, topicID, groupID uint32) (stream, topic, group string) {
 	t, status := m.findTopic(
 		protocol.TopicRef{Stream: protocol.ID(streamID), Topic: protocol.ID(topicID)})
@@ -90,7 +91,8 @@ func (m *Machine) FindGroup(who protocol.GroupRef) (uint32, protocol.Status) {
 }
 
 // MayPoll returns OK if the user may poll the partition's messages and manage its offsets, and
-// [protocol.StatusUnauthorized] otherwise. If the group does not exist, only the root gets OK.
+// [protocol.StatusUnauthorized] otherwise. If the partition does not exist, only the root and users
+// with a global permission get OK.
 func (m *Machine) MayPoll(user uint32, group Group) protocol.Status {
 	return m.mayUse(user, actPoll, group)
 }

@@ -80,7 +80,6 @@ func (h home) group() Group {
 	}
 }
 
-// keptFor returns the number of consumer groups for which the topic keeps unread messages.
 func (t *topic) keptFor() uint32 {
 	if !t.options.KeepUnread {
 		return 0
@@ -170,7 +169,6 @@ func (m *Machine) touchTopic(t *topic) {
 	}
 }
 
-// touchAll touches all groups that exist or were reported.
 func (m *Machine) touchAll() {
 	clear(m.feed.dirty)
 	for id := range m.homes { //nolint:maporder // TakeChanges sorts them.

@@ -12,8 +12,8 @@ import (
 // MetadataGroup is the group that replicates the metadata. No partition ever has this id.
 const MetadataGroup wire.GroupID = 0
 
-// Machine is the metadata of a cluster. It is not safe for concurrent use; what it returns shares
-// no memory with its state.
+// Machine is the metadata of a cluster. It is not safe for concurrent use. Its results share no
+// memory with it, except those of [Machine.Execute] and [Machine.MayBeMembers].
 type Machine struct {
 	statemachine.Plain
 	limits  Limits

@@ -39,8 +39,8 @@ type member struct {
 	absence uint32
 }
 
-// membersMax returns the limit on the members of a consumer group. In the Iggy profile only the
-// number of sessions limits them.
+// membersMax returns the limit on the members of a consumer group. In the Iggy profile, which
+// imitates Apache Iggy, only the number of sessions limits them.
 func (m *Machine) membersMax() uint32 {
 	if m.iggy {
 		return limitMax

@@ -52,7 +52,6 @@ func (s *named[T]) byName(name string) (T, bool) {
 	return item, found
 }
 
-// full reports whether nothing can be added: at the limit, or out of ids.
 func (s *named[T]) full(limit uint32) bool {
 	return uint64(len(s.items)) >= uint64(limit) || s.next == math.MaxUint32
 }

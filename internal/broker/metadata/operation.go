@@ -22,11 +22,11 @@ const (
 	// [topicconfig.TopicOptions].Version is 1.
 	OperationCreateTopic2 wire.Operation = 211
 	// OperationJoinWithHandover replaces [protocol.OperationJoinGroup]. A partition that is taken from
-	// such a member begins a [Handover].
+	// such a member begins a [Handover], in which the new owner waits until that member has finished.
 	OperationJoinWithHandover wire.Operation = 212
 	// OperationCreateTopic3 replaces [OperationCreateTopic2] from feature level 7 on. It creates a
-	// topic whose [topicconfig.TopicOptions].Version is 2. Outside the Iggy profile, the default size
-	// of the topic's segments follows its size limit.
+	// topic whose [topicconfig.TopicOptions].Version is 2. Unless the cluster imitates Apache Iggy
+	// (the Iggy profile), the default size of the topic's segments follows its size limit.
 	OperationCreateTopic3 wire.Operation = 216
 )
 

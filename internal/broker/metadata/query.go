@@ -134,7 +134,6 @@ func (e *execution) list(code protocol.Code) (protocol.Body, protocol.Status) {
 	return all, protocol.StatusOK
 }
 
-// absent returns the reply to a query for something that does not exist: OK, with an empty body.
 func absent() (protocol.Body, protocol.Status) { return nil, protocol.StatusOK }
 
 func (e *execution) onGetStream(r *protocol.StreamRef) (protocol.Body, protocol.Status) {

@@ -115,8 +115,9 @@ func (m *Machine) restoreRest(r *reader, magic string) error {
 }
 
 // restoreExtension reads the part that version 3 of the format added: the topics' versions, the
-// members' handsOver flags, and the pending handovers. It drops invalid values, so that
-// [Machine.Restore] fails when it encodes the state again and compares it with the input.
+// members' handsOver flags, and the partitions that are passing between two members of a consumer
+// group (handovers). It drops invalid values, so that [Machine.Restore] fails when it encodes the
+// state again and compares it with the input.
 func (m *Machine) restoreExtension(r *reader) {
 	for _, s := range m.streams.items {
 		for _, t := range s.topics.items {

@@ -15,13 +15,14 @@ import (
 // change.
 const (
 	snapshotMagic = "VMD2"
-	// extendedMagic marks a state that version 2 of the format cannot express, such as one with a
-	// pending handover or with the Iggy profile.
+	// extendedMagic marks a state that version 2 of the format cannot express, such as that of a
+	// cluster that imitates Apache Iggy, or one with a handover: a partition that is passing between
+	// two members of a consumer group.
 	extendedMagic = "VMD3"
 	// ownersMagic marks a state in which a consumer group records its owners.
 	ownersMagic = "VMD4"
-	// absencesMagic marks a state with an absent member of a consumer group, or with a topic whose
-	// options have version 2.
+	// absencesMagic marks a state in which a member of a consumer group is absent (no node hears from
+	// it), or a topic's options have version 2.
 	absencesMagic = "VMD5"
 
 	snapshotHeaderBytes   = 4 + 4*len(limitNames) + 8 + 4 + 4 + 4 + 4

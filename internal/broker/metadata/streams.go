@@ -169,7 +169,7 @@ func (m *Machine) createPartitions(now uint64, t *topic, count uint32) protocol.
 		return protocol.StatusTooManyPartitions
 	}
 	// If the topic gets its first partitions, mark them as ownerless, so that redistribute gives none
-	// to an absent member.
+	// to a consumer group's member that no node hears from (absence.go).
 	if len(t.partitions) == 0 && m.levels.Enabled >= absenceLevel {
 		t.disown()
 	}

@@ -62,7 +62,6 @@ func (m *Machine) createUser(
 	return u, protocol.StatusOK
 }
 
-// updateUser changes name and status, each if it is not nil.
 func (m *Machine) updateUser(u *user, name *string, status *protocol.UserStatus) protocol.Status {
 	if name != nil {
 		if other, taken := m.users.byName(*name); taken && other != u {

@@ -25,7 +25,6 @@ func defaultBatches() BatchesConfig {
 	}
 }
 
-// limits converts the settings to the core's limits.
 func (c *BatchesConfig) limits() vsr.Limits {
 	return vsr.Limits{
 		Pipeline: c.Pipeline, Queue: c.Queue, BatchRequests: c.Requests, BatchBytes: int(c.Bytes),

@@ -50,7 +50,8 @@ type reserve struct {
 	isUnsupported bool
 }
 
-// watchSpace keeps the reserve, and tells the storage how much space is left.
+// watchSpace keeps the reserve, and tells the storage how much space is left. While space is low,
+// it also warns once a minute, and makes the groups free what they can.
 func (n *Node) watchSpace(ctx context.Context) error {
 	r := reserve{file: openNameless(n.config.DataDir), allocate: allocate}
 	defer func() { _ = r.file.Close() }() // The file has no data, so an error loses nothing.

@@ -34,7 +34,6 @@ type certificates struct {
 	current atomic.Pointer[process.Certificate]
 }
 
-// config returns the settings in use, or nil without TLS.
 func (c *certificates) config() *tls.Config {
 	if current := c.current.Load(); current != nil {
 		return current.Config

@@ -40,7 +40,6 @@ func (r *record) size() int64 { return int64(len(r.origin) + len(r.bytes) + len(
 // whole returns the batch in one piece, which must not be changed.
 func (r *record) whole() []byte { return append(slices.Clip(r.bytes), r.frames...) }
 
-// segmented returns the record as a [segment.Batch].
 func (r *record) segmented() segment.Batch {
 	return segment.Batch{
 		Op: r.op, Offset: r.offset, Timestamp: r.timestamp,

@@ -15,8 +15,9 @@ import (
 // must ensure the requested consistency level (R19). If the query is malformed or finds nothing,
 // Query returns the empty answer for that code. For an unknown code it returns nil.
 //
-// A query changes nothing, so Query does not store the offset of a poll with AutoCommit. The caller
-// gets that offset from the answer with [Reached], and submits an OperationAdvanceOffset.
+// A query changes no replicated state, so Query does not store the offset of a poll with
+// AutoCommit. The caller gets that offset from the answer with [Reached], and submits an op that
+// stores it.
 func (m *Machine) Query(code uint32, body []byte) []byte {
 	m.unreadable = nil
 	switch protocol.Code(code).Query() { //nolint:exhaustive // the others are not this machine's

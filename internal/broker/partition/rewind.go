@@ -48,7 +48,7 @@ func (p Progress) Rewind(snapshot []byte) (rewound []byte, overtaken bool, err e
 		if before, found := p.offsets.get(now.consumer); found {
 			unread = min(before, now.offset) + 1
 		}
-		if m.generation != p.generation { // In the Iggy profile, a purge reuses offsets.
+		if m.generation != p.generation { // After a purge, no retained message counts as read.
 			unread = min(unread, m.start)
 		}
 		overtaken = overtaken || p.lacks(m, unread, now.offset)

@@ -96,7 +96,6 @@ func (p *patience) NoteTimeout() {
 	p.set(&p.extra, max(delay, min(2*delay, timedOutFactorMax*p.least)))
 }
 
-// set stores in a field how far a delay exceeds the minimum.
 func (p *patience) set(field *atomic.Int64, delay time.Duration) {
 	if extra := int64(max(delay-p.least, 0)); extra != field.Load() {
 		field.Store(extra)

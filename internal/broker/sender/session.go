@@ -49,7 +49,6 @@ func (s *Sender) takeSession() *session {
 
 func (ps *session) isOpen() bool { return ps.plain || ps.attached.Session != 0 }
 
-// putSession keeps a session for the next request, if it is open.
 func (s *Sender) putSession(ps *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -100,7 +99,6 @@ func (s *Sender) request(ctx context.Context, b batch.Batch, flight *combine.Fli
 	}
 }
 
-// sendOnce sends a batch in one session, which it opens if need be.
 func (s *Sender) sendOnce(
 	ctx context.Context, ps *session, b batch.Batch, flight *combine.Flight,
 ) Result {
@@ -160,7 +158,6 @@ func (s *Sender) attach(ctx context.Context, ps *session) Result {
 	return Result{}
 }
 
-// confirmed returns the offset that the reply to a send confirms.
 func (ps *session) confirmed(payload []byte) Result {
 	ps.reply.Confirmations = ps.reply.Confirmations[:0]
 	if len(payload) > 0 {

@@ -72,7 +72,7 @@ type TopicOptions struct {
 	// of options that clients have set.
 	KeepUnread bool
 	// Version selects the rules that were in force when the topic was created. It is 0 for a topic
-	// that release 42e5bda created, 1 for a later one, and 2 from feature level 7 on. Version 0 maps
+	// that release 0.1.0 created, 1 for a later one, and 2 from feature level 7 on. Version 0 maps
 	// keys to partitions by XXH3, and ignores OffsetDurability. Later versions map keys by xxHash32.
 	// In version 2, a segment is deleted for MaxBytes only if the remaining segments still fill the
 	// partition's share of that limit.

@@ -20,11 +20,4 @@
 //   - GenerationRises: the generation never decreases.
 //   - FewestMoves: with Config.Sticky, the shares are balanced and no partition moves in vain. With
 //     Config.Absences, an absent member keeps its share.
-//
-// # Comparison with TLC
-//
-// The label of an [Action] is its TLA+ call without spaces or quotes, such as
-// CommitMessage(join,1,1). [ActionCalls] lists every action with its call, so that a wrapper module
-// can make TLC print the same labels. States are compared as canonical text (package
-// internal/models/canonical).
 package consumergroups

@@ -97,8 +97,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 			clean := modeltest.Check(t, consumergroups.Model(tc.bound))
 			require.Nil(t, clean.Violation, "without the mutant")
 			tc.bound.Bugs = []consumergroups.Bug{tc.bug}
-			m := consumergroups.Model(tc.bound)
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, consumergroups.Model(tc.bound), tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(consumergroups.Bugs()))
@@ -138,27 +137,14 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		change func(c *config)
-		want   string
-	}{
-		"no replica":      {func(c *config) { c.N = 0 }, "N is 0, expected 1 to 3"},
-		"a long log":      {func(c *config) { c.MaxOp = 7 }, "MaxOp is 7, expected 0 to 6"},
-		"no row":          {func(c *config) { c.Capacity = 0 }, "Capacity is 0, expected 1 to 3"},
-		"many partitions": {func(c *config) { c.Partitions = 5 }, "Partitions is 5, expected 0 to 4"},
-		"a wrong bug": {
-			func(c *config) { c.Bugs = []consumergroups.Bug{"typo"} }, `bug "typo"`,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := bounds[""]
-			require.NoError(t, c.Validate())
-			tc.change(&c)
-			require.ErrorContains(t, c.Validate(), tc.want)
-			assert.Panics(t, func() { consumergroups.Model(c) })
+	modeltest.Refuses(t, bounds[""], consumergroups.Model, consumergroups.ActionCalls,
+		map[string]func(*config){
+			"N is 0, expected 1 to 3":          func(c *config) { c.N = 0 },
+			"MaxOp is 7, expected 0 to 6":      func(c *config) { c.MaxOp = 7 },
+			"Capacity is 0, expected 1 to 3":   func(c *config) { c.Capacity = 0 },
+			"Partitions is 5, expected 0 to 4": func(c *config) { c.Partitions = 5 },
+			`bug "typo"`:                       func(c *config) { c.Bugs = []consumergroups.Bug{"typo"} },
 		})
-	}
 	assert.Equal(t, "ActionKind(99)", consumergroups.ActionKind(99).String())
 	assert.Equal(t, "Kind(99)", consumergroups.Kind(99).String())
 }

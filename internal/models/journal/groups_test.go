@@ -1,22 +1,14 @@
 package journal_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
-	"github.com/viewstamp/viewstamp/model/explore"
-)
-
-type (
-	groupsState  = journal.GroupsState
-	groupsAction = journal.GroupsAction
 )
 
 // groupsCfg is a bound: the constants in the order of the module, but for Bugs.
@@ -46,14 +38,9 @@ func TestJournalGroupsIsAsLargeAsTLCSays(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result, err := explore.Check(context.Background(), journal.Groups(tc.config),
-				explore.Options{})
-			require.NoError(t, err)
-			assert.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
+			result := modeltest.Holds(t, journal.Groups(tc.config))
 			assert.Equal(t, tc.states, result.Distinct)
 			assert.Equal(t, tc.depth, result.Depth)
-			assert.Empty(t, result.Unreached(), "goals that no state reached")
 		})
 	}
 }
@@ -88,8 +75,7 @@ func TestEachGroupsMutantIsCaught(t *testing.T) {
 		t.Run(string(tc.bug), func(t *testing.T) {
 			t.Parallel()
 			tc.config.Bugs = []journal.Bug{tc.bug}
-			m := journal.Groups(tc.config)
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, journal.Groups(tc.config), tc.property, tc.states)
 		})
 	}
 	for _, bug := range journal.GroupsBugs() {
@@ -100,13 +86,8 @@ func TestEachGroupsMutantIsCaught(t *testing.T) {
 func TestEveryGroupsStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
 	c := groupsCfg(2, 1, 1, 3, 6, 1, 1)
-	labels, operators := map[string]bool{}, map[string]bool{}
 	calls := journal.GroupsActions(c)
-	for _, call := range calls {
-		assert.False(t, labels[call.Label], "label %s occurs twice", call.Label)
-		assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-		labels[call.Label], operators[call.Operator] = true, true
-	}
+	modeltest.Labels(t, journal.Groups(c), calls)
 	for _, want := range []scaffold.ActionCall{
 		{Operator: "Boot_", Call: "Boot", Label: "Boot"},
 		{Operator: "Crash_2_T", Call: "Crash(2, TRUE)", Label: "Crash(2,T)"},
@@ -116,12 +97,6 @@ func TestEveryGroupsStepHasItsCallAndItsLabel(t *testing.T) {
 	} {
 		assert.Contains(t, calls, want)
 	}
-	m := journal.Groups(c)
-	modeltest.Each(m, func(s groupsState) {
-		m.Next(s, func(a groupsAction, _ groupsState) {
-			require.True(t, labels[a.String()], "step %s is not listed", a)
-		})
-	})
 }
 
 func TestGroupsKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
@@ -129,15 +104,7 @@ func TestGroupsKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	for _, c := range []journal.GroupsConfig{
 		groupsCfg(2, 1, 1, 3, 6, 2, 1), groupsCfg(1, 2, 2, 5, 5, 1, 0, "move_verbatim"),
 	} {
-		m := journal.Groups(c)
-		texts, keys := map[string]bool{}, map[string]bool{}
-		modeltest.Each(m, func(s groupsState) {
-			key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-			require.False(t, texts[text], "one text, two states: %s", text)
-			require.False(t, keys[key], "one key, two states: %s", text)
-			texts[text], keys[key] = true, true
-		})
-		assert.Greater(t, len(texts), 1_000)
+		assert.Greater(t, modeltest.Texts(t, journal.Groups(c)), 1_000)
 	}
 }
 
@@ -146,12 +113,8 @@ func TestGroupsKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 func TestRotDoesNotSayWhichGroupsItTook(t *testing.T) {
 	t.Parallel()
 	m := journal.Groups(groupsCfg(2, 1, 1, 4, 6, 2, 1))
-	s := m.Init()[0]
-	for _, label := range []string{
-		"SayStates", "AppendPrepare(2)", "Sync", "Crash(2,F)", "Rot(2)", "Boot",
-	} {
-		s = modeltest.WalkFrom(t, m, s, label)
-	}
+	s := modeltest.Walk(t, m,
+		"SayStates", "AppendPrepare(2)", "Sync", "Crash(2,F)", "Rot(2)", "Boot")
 	lines := strings.Join(m.Format(s), "\n")
 	assert.Contains(t, lines, "group 1 = log_view=0 head=0 in doubt;")
 	assert.Contains(t, lines, "group 2 = log_view=0 head=0 in doubt;")
@@ -162,29 +125,18 @@ func TestRotDoesNotSayWhichGroupsItTook(t *testing.T) {
 	assert.Contains(t, string(m.Canonical(nil, s)), `["bodies":{},"over":F,"sequence":1,`+
 		`"states":{["group":1,"head":0,"in_doubt":F,"log_view":0],`+
 		`["group":2,"head":0,"in_doubt":F,"log_view":0]},"synced_through":0,"whole":T]`)
-	for _, label := range []string{"SayStates", "Crash(1,F)", "Boot"} {
-		s = modeltest.WalkFrom(t, m, s, label)
-	}
+	s = modeltest.WalkFrom(t, m, s, "SayStates", "Crash(1,F)", "Boot")
 	assert.Equal(t, [journal.GroupsMax]bool{true, true}, s.InDoubt)
 }
 
 func TestGroupsConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	require.NoError(t, groupsCfg(2, 1, 1, 3, 6, 1, 1).Validate())
-	for name, tc := range map[string]struct {
-		config journal.GroupsConfig
-		want   string
-	}{
-		"no group":          {groupsCfg(0, 1, 1, 3, 6, 1, 1), "Groups is 0, expected 1 to 2"},
-		"a larger ring":     {groupsCfg(2, 1, 1, 3, 7, 1, 1), "Slots is 7, expected 1 to 6"},
-		"an unknown mutant": {groupsCfg(2, 1, 1, 3, 6, 1, 1, "typo"), `unknown bug "typo"`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			require.ErrorContains(t, tc.config.Validate(), tc.want)
-			assert.Panics(t, func() { journal.Groups(tc.config) })
-			assert.Panics(t, func() { journal.GroupsActions(tc.config) })
-		})
-	}
+	type config = journal.GroupsConfig
+	valid := groupsCfg(2, 1, 1, 3, 6, 1, 1)
+	modeltest.Refuses(t, valid, journal.Groups, journal.GroupsActions, map[string]func(*config){
+		"Groups is 0, expected 1 to 2": func(c *config) { c.Groups = 0 },
+		"Slots is 7, expected 1 to 6":  func(c *config) { c.Slots = 7 },
+		`unknown bug "typo"`:           func(c *config) { c.Bugs = []journal.Bug{"typo"} },
+	})
 	assert.Equal(t, "GroupsActionKind(99)", journal.GroupsActionKind(99).String())
 }

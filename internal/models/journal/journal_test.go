@@ -1,7 +1,6 @@
 package journal_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -11,10 +10,10 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
-	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 type (
+	config        = journal.Config
 	journalState  = journal.State
 	journalAction = journal.Action
 )
@@ -88,13 +87,9 @@ func TestJournalIsAsLargeAsTLCSays(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 			m := journal.Journal(journalCfg(t, tc.name))
-			result, err := explore.Check(context.Background(), m, explore.Options{})
-			require.NoError(t, err)
-			assert.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
+			result := modeltest.Holds(t, m)
 			assert.Equal(t, tc.states, result.Distinct)
 			assert.Equal(t, tc.depth, result.Depth)
-			assert.Empty(t, result.Unreached(), "goals that no state reached")
 		})
 	}
 }
@@ -146,8 +141,7 @@ func TestEachJournalMutantIsCaught(t *testing.T) {
 		caught[tc.bug] = true
 		t.Run(string(tc.bug), func(t *testing.T) {
 			t.Parallel()
-			m := journal.Journal(journalCfg(t, tc.cfg, tc.bug))
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, journal.Journal(journalCfg(t, tc.cfg, tc.bug)), tc.property, tc.states)
 		})
 	}
 	for _, bug := range journal.Bugs() {
@@ -170,8 +164,7 @@ func TestAMisdirectedWriteIsNoticedAtOtherBounds(t *testing.T) {
 			t.Parallel()
 			c := journalCfg(t, "journal-graph-misdirect")
 			change(&c)
-			result, err := explore.Check(context.Background(), journal.Journal(c), explore.Options{})
-			require.NoError(t, err)
+			result := modeltest.Check(t, journal.Journal(c))
 			assert.Nil(t, result.Violation)
 			assert.Positive(t, result.Actions["Misdirect"])
 		})
@@ -184,18 +177,7 @@ func TestEveryJournalStepHasItsCallAndItsLabel(t *testing.T) {
 		"journal-graph-mirror", "journal-graph-twin", "journal-graph-ring", "journal-graph-misdirect",
 	} {
 		c := journalCfg(t, name)
-		labels, operators := map[string]bool{}, map[string]bool{}
-		for _, call := range journal.Actions(c) {
-			assert.False(t, labels[call.Label], "label %s occurs twice", call.Label)
-			assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-			labels[call.Label], operators[call.Operator] = true, true
-		}
-		m := journal.Journal(c)
-		modeltest.Each(m, func(s journalState) {
-			m.Next(s, func(a journalAction, _ journalState) {
-				require.True(t, labels[a.String()], "step %s of %s is not listed", a, name)
-			})
-		})
+		modeltest.Labels(t, journal.Journal(c), journal.Actions(c))
 	}
 	calls := journal.Actions(journalCfg(t, "journal-ring"))
 	for _, want := range []scaffold.ActionCall{
@@ -220,27 +202,15 @@ func TestJournalKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 		journalCfg(t, "journal-graph-ring", "hollow_headers_only"),
 		journalCfg(t, "journal-graph-misdirect"),
 	} {
-		m := journal.Journal(c)
-		texts, keys := map[string]bool{}, map[string]bool{}
-		modeltest.Each(m, func(s journalState) {
-			key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-			require.False(t, texts[text], "one text, two states: %s", text)
-			require.False(t, keys[key], "one key, two states: %s", text)
-			texts[text], keys[key] = true, true
-		})
-		assert.Greater(t, len(texts), 1000)
+		assert.Greater(t, modeltest.Texts(t, journal.Journal(c)), 1000)
 	}
 }
 
 func TestJournalCanonicalTextIsThatOfAppendixB(t *testing.T) {
 	t.Parallel()
 	m := journal.Journal(journalCfg(t, "journal-views"))
-	s := m.Init()[0]
-	for _, label := range []string{
-		"AppendPrepare", "WriteBatch", "SyncWAL", "EnterView", "Adopt(1,[1:0])", "WriteBatch",
-	} {
-		s = modeltest.WalkFrom(t, m, s, label)
-	}
+	s := modeltest.Walk(t, m,
+		"AppendPrepare", "WriteBatch", "SyncWAL", "EnterView", "Adopt(1,[1:0])", "WriteBatch")
 	text := string(m.Canonical(nil, s))
 	assert.Contains(t, text, `["adopted":[0:[],1:[1:0],2:[]],"bodies_synced":{[1:0]},`)
 	assert.Contains(t, text, `"history":[0:[1:0],1:[1:0],2:[]],`)
@@ -256,9 +226,7 @@ func TestJournalCanonicalTextIsThatOfAppendixB(t *testing.T) {
 	assert.Contains(t, lines, "replica = running view=1 log_view=1 log <0>")
 	assert.Contains(t, lines, "slot 2 = batch 2 boot 0 after boot 0 synced_through 1 "+
 		"[state log_view 1 head 1 headers above 0 <0>]; on disk no batch")
-	s = modeltest.WalkFrom(t, m, s, `Kill("nothing")`)
-	s = modeltest.WalkFrom(t, m, s, "Rot(1)")
-	s = modeltest.WalkFrom(t, m, s, "Boot")
+	s = modeltest.WalkFrom(t, m, s, `Kill("nothing")`, "Rot(1)", "Boot")
 	lines = strings.Join(m.Format(s), "\n")
 	assert.Contains(t, lines, "log <0> in doubt", "batch 2 says that batch 1 was synced: rot")
 	assert.Contains(t, lines, " unreadable")
@@ -266,39 +234,16 @@ func TestJournalCanonicalTextIsThatOfAppendixB(t *testing.T) {
 
 func TestJournalConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	valid := func() journal.Config { return journalCfg(t, "journal") }
-	require.NoError(t, valid().Validate())
-	for name, tc := range map[string]struct {
-		change func(c *journal.Config)
-		want   string
-	}{
-		"no policy": {
-			func(c *journal.Config) { c.Policy = 0 },
-			"Policy is Policy(0), expected persisted or replicated",
-		},
-		"too many ops": {
-			func(c *journal.Config) { c.MaxOp = 3 }, "MaxOp is 3, expected 0 to 2",
-		},
-		"no slot": {
-			func(c *journal.Config) { c.Slots = 0 }, "Slots is 0, expected 1 to 4",
-		},
-		"no record": {
-			func(c *journal.Config) { c.MaxRecords = 0 }, "MaxRecords is 0, expected 1 to 2",
-		},
-		"an unknown mutant": {
-			func(c *journal.Config) { c.Bugs = []journal.Bug{"typo"} },
-			`unknown bug "typo", expected one of [ack_before_flush `,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := valid()
-			tc.change(&c)
-			require.ErrorContains(t, c.Validate(), tc.want)
-			assert.Panics(t, func() { journal.Journal(c) })
-			assert.Panics(t, func() { journal.Actions(c) })
+	modeltest.Refuses(t, journalCfg(t, "journal"), journal.Journal, journal.Actions,
+		map[string]func(*config){
+			"Policy is Policy(0), expected persisted or replicated": func(c *config) { c.Policy = 0 },
+			"MaxOp is 3, expected 0 to 2":                           func(c *config) { c.MaxOp = 3 },
+			"Slots is 0, expected 1 to 4":                           func(c *config) { c.Slots = 0 },
+			"MaxRecords is 0, expected 1 to 2":                      func(c *config) { c.MaxRecords = 0 },
+			`unknown bug "typo", expected one of [ack_before_flush `: func(c *config) {
+				c.Bugs = []journal.Bug{"typo"}
+			},
 		})
-	}
 	policy, err := journal.ParsePolicy("replicated")
 	require.NoError(t, err)
 	assert.Equal(t, journal.Replicated, policy)

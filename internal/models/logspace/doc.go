@@ -15,10 +15,4 @@
 //   - BodiesStay: the WAL holds every op that no checkpoint covers.
 //   - LogKnown: a boot finds the whole log, in a state record or in ops.
 //   - ReserveKept: the ops that are still needed fit into the files available for ops.
-//
-// # Comparison with TLC
-//
-// The label of an [Action] is its TLA+ call without spaces or quotes, such as EndCheckpoint(1).
-// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
-// same labels. States are compared as canonical text (package internal/models/canonical).
 package logspace

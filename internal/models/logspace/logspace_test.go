@@ -58,13 +58,9 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	} {
 		t.Run("space-"+bound, func(t *testing.T) {
 			t.Parallel()
-			m := logspace.Model(bounds[bound])
-			result := modeltest.Check(t, m) // Not Clean: some of these bounds have no goals.
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
+			result := modeltest.Holds(t, logspace.Model(bounds[bound])) // Some bounds have no goals.
 			assert.Equal(t, want.distinct, result.Distinct)
 			assert.Equal(t, want.depth, result.Depth)
-			assert.Empty(t, result.Unreached())
 			found := live(t, bounds[bound])
 			assert.Nil(t, found.Violation)
 			assert.Positive(t, found.Pending)
@@ -122,8 +118,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 				assert.Len(t, v.Path, tc.states)
 				return
 			}
-			m := logspace.Model(tc.bound)
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, logspace.Model(tc.bound), tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(logspace.Bugs()))
@@ -152,25 +147,13 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		change func(c *config)
-		want   string
-	}{
-		"no group":      {func(c *config) { c.Groups = 0 }, "Groups is 0, expected 1 to 2"},
-		"many ops":      {func(c *config) { c.MaxOp = 10 }, "MaxOp is 10, expected 0 to 9"},
-		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
-		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
-		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{"typo"} }, `bug "typo"`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := bounds[""]
-			require.NoError(t, c.Validate())
-			tc.change(&c)
-			require.ErrorContains(t, c.Validate(), tc.want)
-			assert.Panics(t, func() { logspace.Model(c) })
-		})
-	}
+	modeltest.Refuses(t, bounds[""], logspace.Model, logspace.ActionCalls, map[string]func(*config){
+		"Groups is 0, expected 1 to 2": func(c *config) { c.Groups = 0 },
+		"MaxOp is 10, expected 0 to 9": func(c *config) { c.MaxOp = 10 },
+		"Files is 1, expected 2 to 4":  func(c *config) { c.Files = 1 },
+		"Every is 5, expected 1 to 4":  func(c *config) { c.Every = 5 },
+		"Removal is 1 with one group":  func(c *config) { c.Removal = 1 },
+		`bug "typo"`:                   func(c *config) { c.Bugs = []logspace.Bug{"typo"} },
+	})
 	assert.Equal(t, "ActionKind(99)", logspace.ActionKind(99).String())
 }

@@ -24,10 +24,4 @@
 //   - KnownKept: a merge keeps every op that one of its votes knows to be committed.
 //   - QuorumDecides: if no data was lost, any quorum decides every op.
 //   - TypeOK: the variables are well formed.
-//
-// # Comparison with TLC
-//
-// The label of an [Action] is its TLA+ call without spaces or quotes, such as MergeVotes(1,{0,1}).
-// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
-// same labels. States are compared as canonical text (package internal/models/canonical).
 package merge

@@ -164,33 +164,13 @@ func TestCanonicalTextIsThatOfTLC(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		config config
-		want   string // Empty: valid.
-	}{
-		"a bound of the cfgs": {config: small},
-		"no replica":          {with(func(c *config) { c.N = 0 }), "N is 0, expected 1 to 5"},
-		"no policy":           {with(func(c *config) { c.Policy = 0 }), "Policy is 0, expected 1 to 2"},
-		"a view too many":     {with(func(c *config) { c.MaxView = 5 }), "MaxView is 5, expected 0 to 4"},
-		"votes one by one where disks are lost": {
-			with(func(c *config) { c.Together, c.MaxWipe = false, 1 }),
-			"MaxWipe is 1 without Together, expected 0",
-		},
-		"an unknown mutant": {
-			with(func(c *config) { c.Bugs = []merge.Bug{"typo"} }), `unknown bug "typo", expected one of`,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			err := tc.config.Validate()
-			if tc.want == "" {
-				require.NoError(t, err)
-				return
-			}
-			require.ErrorContains(t, err, tc.want)
-			assert.NotContains(t, err.Error(), "\n")
-		})
-	}
+	modeltest.Refuses(t, small, merge.Model, merge.ActionCalls, map[string]func(*config){
+		"N is 0, expected 1 to 5":                   func(c *config) { c.N = 0 },
+		"Policy is 0, expected 1 to 2":              func(c *config) { c.Policy = 0 },
+		"MaxView is 5, expected 0 to 4":             func(c *config) { c.MaxView = 5 },
+		"MaxWipe is 1 without Together, expected 0": func(c *config) { c.Together, c.MaxWipe = false, 1 },
+		`unknown bug "typo", expected one of`:       func(c *config) { c.Bugs = []merge.Bug{"typo"} },
+	})
 	_, err := merge.ParsePolicy("safe")
 	require.EqualError(t, err, `policy "safe": expected "persisted" or "replicated"`)
 }

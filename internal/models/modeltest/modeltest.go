@@ -2,6 +2,7 @@ package modeltest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
@@ -18,23 +19,31 @@ func Check[S any, A explore.Action](t testing.TB, m explore.Model[S, A]) *explor
 	return result
 }
 
-// Clean requires a complete search without a violation, with so many distinct states at that depth,
-// that reaches each of the model's goals. It skips a large search under -short.
+// Holds requires a complete search that finds no violation and reaches each of the model's goals.
+func Holds[S any, A explore.Action](t testing.TB, m explore.Model[S, A]) *explore.Result[S, A] {
+	t.Helper()
+	r := Check(t, m)
+	switch {
+	case r.Violation != nil:
+		t.Fatalf("%s is violated: %s", r.Violation.Property, r.Violation.Reason)
+	case !r.Complete || len(r.Unreached()) > 0:
+		t.Fatalf("the search never reaches the goals %v (complete: %t)", r.Unreached(), r.Complete)
+	}
+	return r
+}
+
+// Clean requires that the model [Holds], has goals, and has so many distinct states at that depth.
+// It skips a large search under -short.
 func Clean[S any, A explore.Action](t testing.TB, m explore.Model[S, A], distinct, depth int,
 ) *explore.Result[S, A] {
 	t.Helper()
 	if testing.Short() && distinct > 20_000 {
 		t.Skip("long; make test-full runs it")
 	}
-	r := Check(t, m)
-	switch {
-	case r.Violation != nil:
-		t.Fatalf("%s is violated: %s", r.Violation.Property, r.Violation.Reason)
-	case !r.Complete || r.Distinct != distinct || r.Depth != depth:
-		t.Fatalf("found %d states at depth %d (complete: %t), expected %d at depth %d",
-			r.Distinct, r.Depth, r.Complete, distinct, depth)
-	case len(r.Goals) == 0 || len(r.Unreached()) > 0:
-		t.Fatalf("%d goals, of which %v are never reached", len(r.Goals), r.Unreached())
+	r := Holds(t, m)
+	if r.Distinct != distinct || r.Depth != depth || len(r.Goals) == 0 {
+		t.Fatalf("found %d states at depth %d and %d goals, expected %d at depth %d and a goal",
+			r.Distinct, r.Depth, len(r.Goals), distinct, depth)
 	}
 	return r
 }
@@ -103,4 +112,31 @@ func Texts[S any, A explore.Action](t testing.TB, m explore.Model[S, A]) int {
 		texts[text] = true
 	})
 	return len(texts)
+}
+
+// Refuses requires that each change makes a valid config invalid. The key of a change is a part of
+// the error, which must have one line. Each builder must panic at each invalid config.
+func Refuses[C interface{ Validate() error }, M, K any](
+	t testing.TB, valid C, model func(C) M, calls func(C) K, changes map[string]func(*C),
+) {
+	t.Helper()
+	if err := valid.Validate(); err != nil {
+		t.Fatalf("the config is invalid before any change: %v", err)
+	}
+	for want, change := range changes {
+		c := valid
+		change(&c)
+		if got := fmt.Sprint(c.Validate()); !strings.Contains(got, want) || strings.Contains(got, "\n") {
+			t.Errorf("the error is %q, expected one line with %q", got, want)
+		}
+		if !panics(func() { model(c) }) || !panics(func() { calls(c) }) {
+			t.Errorf("a builder accepts a config although %s", want)
+		}
+	}
+}
+
+func panics(f func()) (panicked bool) {
+	defer func() { panicked = recover() != nil }()
+	f()
+	return false
 }

@@ -1,7 +1,6 @@
 package modeltest_test
 
 import (
-	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -9,15 +8,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/reads"
 )
-
-// recorder notes a failure instead of failing the test.
-type recorder struct {
-	testing.TB
-	failed bool
-}
-
-func (r *recorder) Errorf(string, ...any) { r.failed = true }
-func (r *recorder) Fatalf(string, ...any) { r.failed = true; runtime.Goexit() }
 
 func TestEachCheckCanFail(t *testing.T) {
 	t.Parallel()
@@ -35,13 +25,11 @@ func TestEachCheckCanFail(t *testing.T) {
 		"a repeated call":  func(t testing.TB) { modeltest.Labels(t, m, append(calls[:1:1], calls...)) },
 		"an unused action": func(t testing.TB) { modeltest.AllTaken(t, nil, reads.ActionKinds()) },
 		"equal texts":      func(t testing.TB) { modeltest.Texts(t, oneText) },
+		"a valid config": func(t testing.TB) {
+			keep := map[string]func(*reads.Config){"N is 3": func(*reads.Config) {}}
+			modeltest.Refuses(t, c, reads.Model, reads.ActionCalls, keep)
+		},
 	} {
-		r, done := &recorder{TB: t}, make(chan struct{})
-		go func() {
-			defer close(done)
-			check(r)
-		}()
-		<-done
-		assert.True(t, r.failed, name)
+		assert.NotEmpty(t, fails(t, check), name)
 	}
 }

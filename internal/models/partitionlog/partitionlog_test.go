@@ -14,6 +14,7 @@ import (
 )
 
 type (
+	config = partitionlog.Config
 	state  = partitionlog.State
 	action = partitionlog.Action
 	model  = explore.Model[state, action]
@@ -67,14 +68,9 @@ func TestPartitionLogHasTheGraphOfTheModule(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result, err := explore.Check(context.Background(), partitionlog.PartitionLog(tc.config),
-				explore.Options{})
-			require.NoError(t, err)
-			assert.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
+			result := modeltest.Holds(t, partitionlog.PartitionLog(tc.config))
 			assert.Equal(t, tc.states, result.Distinct)
 			assert.Equal(t, tc.depth, result.Depth)
-			assert.Empty(t, result.Unreached(), "goals that no state reached")
 			for _, kind := range partitionlog.ActionKinds() {
 				possible := kind != partitionlog.Detach || tc.config.Detaches
 				assert.Equal(t, possible, result.Actions[kind.String()] > 0, "is %s taken", kind)
@@ -109,12 +105,7 @@ func TestPartitionLogHoldsAtOtherBounds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result, err := explore.Check(context.Background(), partitionlog.PartitionLog(c),
-				explore.Options{})
-			require.NoError(t, err)
-			assert.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Empty(t, result.Unreached(), "goals that no state reached")
+			modeltest.Holds(t, partitionlog.PartitionLog(c))
 		})
 	}
 }
@@ -158,8 +149,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		caught[tc.config.Bugs[0]] = true
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := partitionlog.PartitionLog(tc.config)
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, partitionlog.PartitionLog(tc.config), tc.property, tc.states)
 		})
 	}
 	for _, bug := range partitionlog.Bugs() {
@@ -171,9 +161,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 // nobody has published it, and SIGKILL takes it.
 func TestSeed003IsTheCounterexampleOfTruncateToFrontier(t *testing.T) {
 	t.Parallel()
-	result, err := explore.Check(context.Background(),
-		partitionlog.PartitionLog(small(partitionlog.TruncateToFrontier)), explore.Options{})
-	require.NoError(t, err)
+	result := modeltest.Check(t, partitionlog.PartitionLog(small(partitionlog.TruncateToFrontier)))
 	require.NotNil(t, result.Violation)
 	var names []string
 	for _, step := range result.Violation.Path[1:] {
@@ -284,13 +272,9 @@ func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 func TestCanonicalTextIsThatOfAppendixB(t *testing.T) {
 	t.Parallel()
 	m := partitionlog.PartitionLog(pair())
-	s := m.Init()[0]
-	for _, label := range []string{
+	s := modeltest.Walk(t, m,
 		`AppendPrepare("persisted")`, `AppendPrepare("replicated")`, `Replicate("replicated",1)`,
-		"WriteLog(1)", "WriteLog(0)", "WriteLog(0)", "PublishFrontier(0)",
-	} {
-		s = modeltest.WalkFrom(t, m, s, label)
-	}
+		"WriteLog(1)", "WriteLog(0)", "WriteLog(0)", "PublishFrontier(0)")
 	assert.Equal(t, `["crashes":0,"excused":0,"in_doubt":{},"log":[0:[1:1,2:2],1:[1:2]],`+
 		`"log_view":[0:["persisted":0,"replicated":0],1:["persisted":0,"replicated":0]],`+
 		`"made":[1:["group":"persisted","parent":0],2:["group":"replicated","parent":0]],`+
@@ -307,32 +291,16 @@ func TestCanonicalTextIsThatOfAppendixB(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		config partitionlog.Config
-		want   string // Empty: valid.
-	}{
-		"the bound of the cfgs": {config: small()},
-		"no replica":            {partitionlog.Config{N: 0, MaxOp: 1}, "N is 0, expected 1 to 5"},
-		"too many prepares":     {partitionlog.Config{N: 3, MaxOp: 9}, "MaxOp is 9, expected 0 to 8"},
-		"too many crashes":      {partitionlog.Config{N: 3, MaxCrash: -1}, "MaxCrash is -1"},
-		"a policy twice": {
-			partitionlog.Config{N: 3, Policies: []partitionlog.Policy{2, 2}},
-			"Policies are [replicated replicated], expected persisted or replicated or both",
-		},
-		"an unknown mutant": {small("typo"), `unknown bug "typo", expected one of [truncate_to_`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			err := tc.config.Validate()
-			if tc.want == "" {
-				require.NoError(t, err)
-				return
-			}
-			require.ErrorContains(t, err, tc.want)
-			assert.Panics(t, func() { partitionlog.PartitionLog(tc.config) })
-			assert.Panics(t, func() { partitionlog.Actions(tc.config) })
+	modeltest.Refuses(t, small(), partitionlog.PartitionLog, partitionlog.Actions,
+		map[string]func(*config){
+			"N is 0, expected 1 to 5":     func(c *config) { c.N = 0 },
+			"MaxOp is 9, expected 0 to 8": func(c *config) { c.MaxOp = 9 },
+			"MaxCrash is -1":              func(c *config) { c.MaxCrash = -1 },
+			"are [replicated replicated], expected persisted or replicated or both": func(c *config) {
+				c.Policies = []partitionlog.Policy{2, 2}
+			},
+			`unknown bug "typo", expected one of [truncate_to_`: func(c *config) { *c = small("typo") },
 		})
-	}
 	assert.Equal(t, "ActionKind(99)", partitionlog.ActionKind(99).String())
 }
 

@@ -20,10 +20,4 @@
 //   - SerializablePrefix: a local read may be stale, but also sees only committed ops.
 //   - RangeExact: a poll at a backup ends at the op that the primary has named.
 //   - NoStall: a read is answered if a replication quorum follows the primary.
-//
-// # Comparison with TLC
-//
-// The label of an [Action] is its TLA+ call without spaces or quotes, such as ConfirmView(2,1).
-// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
-// same labels. States are compared as canonical text (package internal/models/canonical).
 package reads

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/reads"
@@ -100,8 +99,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		name := string(tc.bug) + " breaks " + tc.property + " at reads-" + tc.bound
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := reads.Model(at(tc.bound, tc.bug))
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, reads.Model(at(tc.bound, tc.bug)), tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(reads.Bugs()))
@@ -255,31 +253,11 @@ func TestCanonicalTextIsThatOfATLAValue(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		change func(c *config)
-		want   string // Empty: valid.
-	}{
-		"a bound of the cfgs": {func(*config) {}, ""},
-		"no replica":          {func(c *config) { c.N = 0 }, "N is 0, expected 1 to 6"},
-		"too many views":      {func(c *config) { c.MaxView = 4 }, "MaxView is 4, expected 0 to 3"},
-		"too many reads":      {func(c *config) { c.MaxRead = 4 }, "MaxRead is 4, expected 0 to 3"},
-		"an unknown mutant": {
-			func(c *config) { c.Bugs = []reads.Bug{"typo"} }, `unknown bug "typo", expected one of [`,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := at("small")
-			tc.change(&c)
-			err := c.Validate()
-			if tc.want == "" {
-				require.NoError(t, err)
-				return
-			}
-			require.ErrorContains(t, err, tc.want)
-			assert.Panics(t, func() { reads.Model(c) })
-			assert.Panics(t, func() { reads.ActionCalls(c) })
-		})
-	}
+	modeltest.Refuses(t, at("small"), reads.Model, reads.ActionCalls, map[string]func(*config){
+		"N is 0, expected 1 to 6":               func(c *config) { c.N = 0 },
+		"MaxView is 4, expected 0 to 3":         func(c *config) { c.MaxView = 4 },
+		"MaxRead is 4, expected 0 to 3":         func(c *config) { c.MaxRead = 4 },
+		`unknown bug "typo", expected one of [`: func(c *config) { c.Bugs = []reads.Bug{"typo"} },
+	})
 	assert.Equal(t, "ActionKind(99)", reads.ActionKind(99).String())
 }

@@ -21,10 +21,4 @@
 //   - FilesAsCounted: the files have the segment boundaries that the ops define.
 //   - NoneMissing: every retained message can be read.
 //   - PollRight: a poll returns exactly the retained messages from its offset on.
-//
-// # Comparison with TLC
-//
-// The label of an [Action] is its TLA+ call without spaces or quotes, such as CommitOp(purge,0,1).
-// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
-// same labels. States are compared as canonical text (package internal/models/canonical).
 package retention

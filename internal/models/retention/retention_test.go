@@ -150,8 +150,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 			tc.bound.N, tc.bound.Segment = max(tc.bound.N, 1), max(tc.bound.Segment, 1)
 			require.Nil(t, modeltest.Check(t, retention.Model(tc.bound)).Violation, "without the mutant")
 			tc.bound.Bugs = []retention.Bug{tc.bug}
-			m := retention.Model(tc.bound)
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, retention.Model(tc.bound), tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(retention.Bugs()))
@@ -192,26 +191,14 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		change func(c *config)
-		want   string
-	}{
-		"no replica":   {func(c *config) { c.N = 0 }, "N is 0, expected 1 to 3"},
-		"a long log":   {func(c *config) { c.MaxOp = 8 }, "MaxOp is 8, expected 0 to 7"},
-		"a sent kind":  {func(c *config) { c.Kinds = []retention.Kind{retention.Send} }, "op of kind 1"},
-		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{"typo"} }, `bug "typo"`},
-		"no segment":   {func(c *config) { c.Segment = 0 }, "Segment is 0, expected 1 to 3"},
-		"many readers": {func(c *config) { c.Consumers = 3 }, "Consumers is 3, expected 0 to 2"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := bounds[""]
-			require.NoError(t, c.Validate())
-			tc.change(&c)
-			require.ErrorContains(t, c.Validate(), tc.want)
-			assert.Panics(t, func() { retention.Model(c) })
-		})
-	}
+	modeltest.Refuses(t, bounds[""], retention.Model, retention.ActionCalls, map[string]func(*config){
+		"N is 0, expected 1 to 3":         func(c *config) { c.N = 0 },
+		"MaxOp is 8, expected 0 to 7":     func(c *config) { c.MaxOp = 8 },
+		"op of kind 1":                    func(c *config) { c.Kinds = []retention.Kind{retention.Send} },
+		`bug "typo"`:                      func(c *config) { c.Bugs = []retention.Bug{"typo"} },
+		"Segment is 0, expected 1 to 3":   func(c *config) { c.Segment = 0 },
+		"Consumers is 3, expected 0 to 2": func(c *config) { c.Consumers = 3 },
+	})
 	assert.Equal(t, "ActionKind(99)", retention.ActionKind(99).String())
 	assert.Equal(t, "Kind(99)", retention.Kind(99).String())
 	_, err := retention.ParseKind("send")

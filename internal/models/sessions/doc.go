@@ -30,10 +30,5 @@
 //   - OnlyEviction: only eviction ends a session that its client still uses.
 //   - NoStuck: every pending request gets an answer that the client accepts.
 //
-// # Comparison with TLC
-//
-// The label of an [Action] is its TLA+ call without spaces or quotes, such as
-// TakeAnswer(1,0,1,RequestMessage(1,2,1,1)). [ActionCalls] lists every action with its call, so
-// that a wrapper module can make TLC print the same labels. States are compared as canonical text
-// (package internal/models/canonical). An empty slot is ["client":0].
+// An empty slot has the canonical text ["client":0].
 package sessions

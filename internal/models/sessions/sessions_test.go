@@ -178,8 +178,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		caught[tc.bug] = true
 		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
-			m := sessions.Model(at(tc.bound, tc.bug))
-			modeltest.Caught(t, m, tc.property, tc.states)
+			modeltest.Caught(t, sessions.Model(at(tc.bound, tc.bug)), tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(sessions.Bugs()))
@@ -334,47 +333,18 @@ func TestCanonicalTextIsThatOfAppendixB(t *testing.T) {
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	with := func(change func(c *config)) config {
-		c := small
-		change(&c)
-		return c
-	}
-	for name, tc := range map[string]struct {
-		config config
-		want   string // Empty: valid.
-	}{
-		"a bound of the cfgs": {config: small},
-		"no replica":          {with(func(c *config) { c.N = 0 }), "N is 0, expected 1 to 3"},
-		"a window beyond the ring": {
-			with(func(c *config) { c.Window = 2 }), "Window is 2, expected 1 to 1",
+	modeltest.Refuses(t, small, sessions.Model, sessions.ActionCalls, map[string]func(*config){
+		"N is 0, expected 1 to 3":      func(c *config) { c.N = 0 },
+		"Window is 2, expected 1 to 1": func(c *config) { c.Window = 2 },
+		"MaxOp is 7, expected 0 to 6":  func(c *config) { c.MaxOp = 7 },
+		`unknown bug "typo", expected one of [dedup_only_`: func(c *config) {
+			c.Bugs = []sessions.Bug{"typo"}
 		},
-		"a log that is too long": {
-			with(func(c *config) { c.MaxOp = 7 }), "MaxOp is 7, expected 0 to 6",
+		"Shape is 0, expected 1 to 3": func(c *config) { c.Shape = 0 },
+		"could send 204 different messages at these bounds, expected at most 128": func(c *config) {
+			c.Clients, c.MaxOp, c.MaxRequest = 3, 6, 4
 		},
-		"an unknown mutant": {
-			with(func(c *config) { c.Bugs = []sessions.Bug{"typo"} }),
-			`unknown bug "typo", expected one of [dedup_only_`,
-		},
-		"no shape": {
-			with(func(c *config) { c.Shape = 0 }), "Shape is 0, expected 1 to 3",
-		},
-		"too many messages": {
-			with(func(c *config) { c.Clients, c.MaxOp, c.MaxRequest = 3, 6, 4 }),
-			"clients could send 204 different messages at these bounds, expected at most 128",
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			err := tc.config.Validate()
-			if tc.want == "" {
-				require.NoError(t, err)
-				return
-			}
-			require.ErrorContains(t, err, tc.want)
-			assert.Panics(t, func() { sessions.Model(tc.config) })
-			assert.Panics(t, func() { sessions.ActionCalls(tc.config) })
-		})
-	}
+	})
 	assert.Equal(t, "ActionKind(99)", sessions.ActionKind(99).String())
 	_, err := sessions.ParseShape("ring")
 	assert.EqualError(t, err, `shape "ring": expected "numbered", "upstream" or "mixed"`)

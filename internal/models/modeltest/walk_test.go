@@ -39,7 +39,7 @@ type failure struct {
 	says string
 }
 
-func (r *failure) Helper() {}
+func (r *failure) Errorf(format string, args ...any) { r.Fatalf(format, args...) }
 
 func (r *failure) Fatalf(format string, args ...any) {
 	r.says = fmt.Sprintf(format, args...)

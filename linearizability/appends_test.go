@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // appendRun returns a linearizable history. Operation i takes effect at the time 10*i, and about
@@ -62,10 +64,7 @@ func spoiltAppends(seed uint64) *History {
 
 func TestUniqueAppendsGetTheVerdictOfTheSearch(t *testing.T) {
 	t.Parallel()
-	seeds, verdicts := uint64(50_000), map[Verdict]int{}
-	if testing.Short() {
-		seeds = 2000
-	}
+	seeds, verdicts := longtest.Size[uint64](50_000, 2000), map[Verdict]int{}
 	for seed := range seeds {
 		operations := partitionsOf(spoiltAppends(seed))[0].operations
 		found, applies := decideAppends(operations, longBounds{ended: unlimited, initial: Text("")})

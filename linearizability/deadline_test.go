@@ -6,6 +6,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // countingSource returns overlapping increments, and a last one that returns a wrong count. onCall
@@ -38,10 +40,7 @@ func countingSource(t *testing.T, onCall func()) *Source {
 // the shrinking of the witness, and the checker may then only finish the step that it has begun.
 func TestAModelIsNotCalledLongAfterTheTimeIsUp(t *testing.T) {
 	t.Parallel()
-	stride := 1
-	if testing.Short() {
-		stride = 7
-	}
+	stride := longtest.Size(1, 7)
 	for last := 1; ; last += stride {
 		ctx, cancel := context.WithCancel(t.Context())
 		calls := 0

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // generated calls f on histories of several sizes, widths and shares of unknown
@@ -38,9 +39,7 @@ func generated(t *testing.T, plant histgen.Plant, f func(t *testing.T, options h
 
 func TestGeneratedHistoriesAreLinearizable(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	generated(t, histgen.PlantNone, func(t *testing.T, options histgen.Options) {
 		h := mustGenerate(t, options)
 		assert.Len(t, h.Operations, options.Operations)

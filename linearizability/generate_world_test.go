@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // sizeOf is what a search bears of the model.
@@ -20,10 +21,7 @@ func sizeOf(model Model) int {
 
 func TestGeneratedWorldsAreLinearizableAndTheirMutantsAreFound(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(3)
-	if testing.Short() {
-		seeds = 1
-	}
+	seeds := longtest.Size[uint64](3, 1)
 	for _, model := range shaped() {
 		for _, plant := range append([]histgen.Plant{histgen.PlantNone}, histgen.PlantsOf(model)...) {
 			for seed := range seeds {

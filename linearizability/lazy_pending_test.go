@@ -10,6 +10,8 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // smallCase is a random model with a history that brute force can decide.
@@ -180,10 +182,7 @@ func (c smallCase) compare(t *testing.T, prepare func(*lazySearch)) (Verdict, er
 
 func TestTheLazySearchAgreesWithBruteForce(t *testing.T) {
 	t.Parallel()
-	runs, seen := uint64(200_000), map[string]uint64{}
-	if testing.Short() {
-		runs = 8000
-	}
+	runs, seen := longtest.Size[uint64](200_000, 8000), map[string]uint64{}
 	for seed := range runs {
 		var l *lazySearch
 		var late []bool
@@ -236,10 +235,7 @@ func TestBruteForceFindsAMistakeInEachRule(t *testing.T) {
 // The witness is searched with the same rules, on parts of the history.
 func TestTheWitnessOfAHistoryWithTimeoutsIsAViolation(t *testing.T) {
 	t.Parallel()
-	runs := uint64(20_000)
-	if testing.Short() {
-		runs = 1500
-	}
+	runs := longtest.Size[uint64](20_000, 1500)
 	for seed := range runs {
 		c := newSmallCase(seed)
 		source, err := NewSource(c.model, c.history)

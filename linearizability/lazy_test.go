@@ -9,6 +9,8 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // randomModel has three states and four inputs, each with up to fanOut successors in a state. So an
@@ -61,10 +63,7 @@ func randomOperations(r *rand.Rand, gap int64) (history []porcupine.Operation) {
 // The search runs without its guards here, which would hide a false violation.
 func TestTheLazySearchAgreesWithPorcupine(t *testing.T) {
 	t.Parallel()
-	runs, verdicts := uint64(300_000), map[Verdict]uint64{}
-	if testing.Short() {
-		runs = 6000
-	}
+	runs, verdicts := longtest.Size[uint64](300_000, 6000), map[Verdict]uint64{}
 	for seed := range runs {
 		r := rand.New(rand.NewPCG(seed, 1)) //nolint:forbidigo // The seed is fixed.
 		model, history := randomModel(r, 1+r.IntN(2)), randomOperations(r, r.Int64N(2))

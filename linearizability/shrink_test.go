@@ -7,15 +7,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // TestNoDropMakesAViolation tries each way in which the shrinker takes operations
 // away on histories that are linearizable: what is left must be so too.
 func TestNoDropMakesAViolation(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	for _, model := range histgen.Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()

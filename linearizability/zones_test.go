@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // uniqueWrites makes a random partition of reads and of writes of unique values, right
@@ -40,10 +42,7 @@ func uniqueWrites(seed uint64) *builder {
 
 func TestZonesAndPorcupineAgree(t *testing.T) {
 	t.Parallel()
-	histories := 25_000
-	if testing.Short() {
-		histories = 5_000
-	}
+	histories := longtest.Size(25_000, 5_000)
 	violations := 0
 	for seed := range uint64(histories) {
 		operations := uniqueWrites(seed).pointers()

@@ -22,17 +22,11 @@ import (
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
+// Each node costs CPU time for its log files. So a test with many nodes or large commands skips
+// under -short, unless it is the only test of its rule.
+
 // patience ends a test that hangs. No test may depend on being faster.
 const patience = 5 * time.Minute
-
-// long skips a test under -short. Each node costs CPU time for its log files, so tests with
-// many nodes or large commands are long, unless they are the only ones of their rule.
-func long(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("long; it runs without -short")
-	}
-}
 
 // counter counts its commands, and returns the count.
 type counter struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -200,7 +201,7 @@ func TestMachineInMemoryMovesToDisk(t *testing.T) {
 
 func TestMachineOnDiskWritesASnapshotOnlyForAPeer(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c, volumes := formatted[onDisk](t, 3), []*volume{{}, {}, {}}
 	for i, v := range volumes {
 		c.open(i, v.open)
@@ -229,7 +230,7 @@ func (p physical) StateDigest() []byte { return fmt.Append(nil, p.Count) }
 
 func TestDigestsAreComparedInPlaceOfSnapshots(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[physical](t, 3)
 	for i := range c.nodes {
 		c.open(i, func() physical {

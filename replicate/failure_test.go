@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -47,7 +48,7 @@ func TestDivergedNodeStopsAndTheOthersGoOn(t *testing.T) {
 // The steps are those of docs/how-to/run-the-library.md.
 func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[*counter](t, 3)
 	for i := range 3 {
 		c.open(i, skewed(i))
@@ -70,7 +71,7 @@ func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 
 func TestSnapshotsOfDifferentVersionsAreNotCompared(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[*counter](t, 3)
 	c.configs[2].Version = "2"
 	c.open(0, newCounter)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // lazy is a machine that has no file before its first command, unless it was given rows.
@@ -37,7 +39,7 @@ func TestFoundersWithoutAFirstSnapshotTakeCommands(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "an error" {
-				long(t)
+				longtest.Skip(t)
 			}
 			c, volumes := formatted[lazy](t, 3), [3]volume{}
 			for range 2 {
@@ -56,7 +58,7 @@ func TestFoundersWithoutAFirstSnapshotTakeCommands(t *testing.T) {
 
 func TestFounderWithoutAFileTakesTheDatabaseOfTheOthers(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[lazy](t, 3)
 	for i, files := range []*volume{{}, existing(), existing()} {
 		c.open(i, files.lazily(func() error { return os.ErrNotExist }))

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -185,7 +186,7 @@ func requireSetAside[M replicate.Machine](c *cluster[M], i, rows int) {
 // of theirs. It cannot tell whether they began with its rows.
 func TestLateFounderWithoutADigestKeepsACopyAndJoins(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	for _, rows := range []int{0, 1000} {
 		c := formatted[undigested](t, 3)
 		volumes := []*volume{existing(), {ledger: ledger{Count: rows}}, {ledger: ledger{Count: rows}}}
@@ -203,7 +204,7 @@ func TestLateFounderWithoutADigestKeepsACopyAndJoins(t *testing.T) {
 
 func TestLateFounderIsRefusedAlsoAfterTheOthersHaveRestarted(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c, volumes := formatted[onDisk](t, 3), []*volume{existing(), {}, {}}
 	for range 2 {
 		c.closeAll()
@@ -219,7 +220,7 @@ func TestLateFounderIsRefusedAlsoAfterTheOthersHaveRestarted(t *testing.T) {
 // and then write other bytes again.
 func TestFoundersWhoseSnapshotsAllDifferTakeOneStateAndKeepCopies(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c, volumes := formatted[undigested](t, 3), []*volume{{}, existing(), {ledger: ledger{Count: 7}}}
 	for boot := range 2 {
 		c.closeAll()
@@ -237,7 +238,7 @@ func TestFoundersWhoseSnapshotsAllDifferTakeOneStateAndKeepCopies(t *testing.T) 
 // The first command replaces a value that each constructor sets differently, such as a time.
 func TestFoundersInMemoryMayBeginWithPlaceholders(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c, reset := formatted[*counter](t, 3), func(m *counter, _ replicate.Command) { m.Count = 0 }
 	for i := range c.nodes {
 		c.open(i, func() *counter { return &counter{Count: i, before: reset} })
@@ -277,7 +278,7 @@ func TestFounderWithOtherRowsFetchesTheFirstState(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "the primary differs" {
-				long(t)
+				longtest.Skip(t)
 			}
 			c, credentials := formatted[undigested](t, 3), mutualTLS(t)
 			for i, rows := range founders.rows {
@@ -317,7 +318,7 @@ func (u unsendable) Snapshot(w io.Writer) error {
 // the others could not apply that command.
 func TestNoCommandIsTakenBeforeAMajorityHasTheFirstState(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c, snapshotsLeft := formatted[replicate.Durable](t, 3), new(atomic.Int64)
 	snapshotsLeft.Store(1) // That one identifies the state.
 	c.open(0, func() replicate.Durable {
@@ -347,7 +348,7 @@ func TestEqualFoundersWithOtherBytesGoOn(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "a longer counter" {
-				long(t)
+				longtest.Skip(t)
 			}
 			c := formatted[undigested](t, 3)
 			c.open(0, existing().withLayout(layouts[0]))
@@ -362,7 +363,7 @@ func TestEqualFoundersWithOtherBytesGoOn(t *testing.T) {
 
 func TestEqualFoundersGoOnIfOnlySomeHaveADigest(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	for _, digesters := range []int{1, 2} {
 		c := formatted[replicate.Durable](t, 3)
 		for i := range c.nodes {
@@ -382,7 +383,7 @@ func TestEqualFoundersGoOnIfOnlySomeHaveADigest(t *testing.T) {
 
 func TestDiskThatIsReplacedBeforeTheFirstCommandGetsTheFirstState(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, func() onDisk { return existing().open() })
 	c.awaitReady()
 	c.replaceDisk(2, new(volume).open)
@@ -410,7 +411,7 @@ func TestFounderOfAnotherVersionTakesTheClustersState(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if name != "no digest" {
-				long(t)
+				longtest.Skip(t)
 			}
 			c, volumes := formatted[replicate.Durable](t, 3), []*volume{existing(), existing(), {}}
 			c.configs[2].Version = "v2"
@@ -427,7 +428,7 @@ func TestFounderOfAnotherVersionTakesTheClustersState(t *testing.T) {
 // Node 2 has the only database, and no space for a snapshot of it.
 func TestDatabaseIsNotReplacedBeforeItHasACopy(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c, files, snapshotsLeft := formatted[replicate.Durable](t, 3), existing(), new(atomic.Int64)
 	for i := range 2 {
 		c.open(i, func() replicate.Durable { return new(volume).withLayout("")() })

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -15,7 +16,7 @@ import (
 
 func TestDatabaseThatIsInstalledBeforeTheFirstCommandStays(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[undigested](t, 3)
 	for _, rows := range []int{0, 1000} {
 		c.closeAll()
@@ -40,7 +41,7 @@ func installAt(c *cluster[onDisk], i int) {
 // With two early founders, node 2 has the database at its first start.
 func TestDigesterTakesADatabaseThatIsInstalledNodeByNode(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	for _, early := range []int{3, 2} {
 		c := formatted[onDisk](t, 3)
 		for i := range early {
@@ -64,7 +65,7 @@ func TestDigesterTakesADatabaseThatIsInstalledNodeByNode(t *testing.T) {
 
 func TestDigesterThatAloneGetsADatabaseStopsAtTheFirstCommand(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, onNewVolume)
 	c.awaitReady()
 	installAt(c, 2)
@@ -77,7 +78,7 @@ func TestDigesterThatAloneGetsADatabaseStopsAtTheFirstCommand(t *testing.T) {
 // three founders get the database.
 func TestLateFounderJoinsADatabaseThatWasInstalledAfterAKill(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	for name, open := range map[string]func(*volume) replicate.Durable{
 		"a digest":  func(v *volume) replicate.Durable { return v.open() },
 		"no digest": func(v *volume) replicate.Durable { return v.withLayout("")() },
@@ -136,7 +137,7 @@ func TestLateDatabaseStaysOnAFounderThatHasFetchedTheEmptyOne(t *testing.T) {
 // The new disk asks a backup for the state, and node 2 is the only other one.
 func TestReplacedDiskGetsALateDatabaseFromAFounderThatHasFetchedTheEmptyOne(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := foundEmpty(t)
 	installEverywhere(c)
 	requireRows(c, 1000, 1000, 1000)
@@ -148,7 +149,7 @@ func TestReplacedDiskGetsALateDatabaseFromAFounderThatHasFetchedTheEmptyOne(t *t
 // The checkpoint before the first command has index 0, as the empty machine does.
 func TestFilesThatAreLostAfterTheFirstCommandAreNoLateDatabase(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := foundEmpty(t)
 	checkpoints := func() float64 { return c.nodes[2].Metrics()["snapshots_total"] }
 	before := checkpoints()
@@ -163,7 +164,7 @@ func TestFilesThatAreLostAfterTheFirstCommandAreNoLateDatabase(t *testing.T) {
 // No majority has agreed, so the log has a snapshot of an empty database. Node 2 has never run.
 func TestLateFounderJoinsALateDatabaseAfterADisputedFirstState(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[undigested](t, 3)
 	c.open(0, new(volume).withLayout("a"))
 	c.open(1, new(volume).withLayout("b"))

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/replicate"
 )
@@ -52,7 +53,7 @@ func (c *cluster[M]) self(i int) replicate.Member {
 
 func TestAClusterGrowsReplacesAllItsNodesAndShrinks(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 1, newCounter)
 	count := 0
 	submitAt := func(nodes ...int) {

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/replicate"
 )
@@ -42,7 +43,7 @@ func refusedJoin(c *cluster[*counter], via string) (err error) {
 
 func TestAMachineOfAnEarlierClusterDisturbsNoNode(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, newCounter)
 	c.submit(0, "old")
 	c.join(1, newCounter, func(a string) error { return c.nodes[1].ReplaceMember(c.ctx, 0, a) })
@@ -187,7 +188,7 @@ func TestAFounderThatHasJoinedNeedsAKeyBeyondLoopback(t *testing.T) {
 
 func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, newCounter)
 	c.add(newCounter)
 	rejoin(c, 1, c.configs[1])
@@ -197,7 +198,7 @@ func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
 
 func TestTheFoundersMayMoveAfterANodeHasJoined(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, newCounter)
 	joined := c.add(newCounter)
 	c.closeAll()

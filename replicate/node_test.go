@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -59,7 +60,7 @@ func TestCommandsApplyOnceAcrossAChangeOfPrimary(t *testing.T) {
 
 func TestStateSurvivesARestartOfAllNodes(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	for _, size := range []int{1, 3} {
 		c := started(t, size, newCounter)
 		c.submit(0, "")
@@ -71,7 +72,7 @@ func TestStateSurvivesARestartOfAllNodes(t *testing.T) {
 
 func TestANodeWithASnapshotOpensWithoutTheWitnessOfItsLog(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 1, newCounter)
 	commands := c.fillLog(0)
 	c.awaitCheckpoints(0)
@@ -83,7 +84,7 @@ func TestANodeWithASnapshotOpensWithoutTheWitnessOfItsLog(t *testing.T) {
 
 func TestReplacedDiskFetchesTheState(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, newCounter)
 	commands := c.fillLog(0)
 	c.awaitCheckpoints(0, 1)
@@ -173,7 +174,7 @@ func TestResultsOfAnySizeArrive(t *testing.T) {
 
 func TestEmptySnapshotIsTransferredAndRestored(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	newSizer := func() sizer { return sizer{} }
 	c := started(t, 3, newSizer)
 	c.fillLog(0)

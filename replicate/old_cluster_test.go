@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -17,7 +18,7 @@ const indexesPerOp = 1 << 16
 // A step that kept an entry for each past op would run out of memory.
 func TestAnOldClusterReplacesADiskGrowsAndIsRestored(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	file := filepath.Join(t.TempDir(), "import")
 	old := &volume{ledger: ledger{Index: (1<<32 - 10) * indexesPerOp}}
 	require.NoError(t, replicate.Import(old.open(), file))

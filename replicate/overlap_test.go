@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -57,7 +58,7 @@ func (e exporter) Snapshot(w io.Writer) error {
 // A new disk prefers the backup's snapshot. That one fails, so the primary must write one.
 func TestLongSnapshotForAPeerAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[exporter](t, 3)
 	var failing, endless [3]atomic.Bool
 	var writing atomic.Bool

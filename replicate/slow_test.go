@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -78,7 +79,7 @@ func (c *cluster[M]) burst(callers, commandsEach int) int64 {
 // change too, so one quiet round is enough.
 func TestSlowApplyOnlyMakesCallersWait(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	var cost atomic.Int64
 	//nolint:forbidigo // The sleep is the work of Apply.
 	c := started(t, 3, calling(func() { time.Sleep(time.Duration(cost.Load())) }))
@@ -96,7 +97,7 @@ func TestSlowApplyOnlyMakesCallersWait(t *testing.T) {
 // A session takes an op of its own, and the primary's work for each grows with the queue.
 func TestFirstBurstOpensFewSessions(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	const callers = 3000
 	c := started(t, 3, newCounter)
 	c.awaitReady()
@@ -178,7 +179,7 @@ func TestConcurrentReadsOverlapButNotWithApply(t *testing.T) {
 
 func TestPeersKeepTheirLogDuringASlowRestore(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := started(t, 3, copiesOf(hooked{}))
 	require.NoError(t, c.nodes[2].Close())
 	c.fillLog(0)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -112,7 +113,7 @@ func TestNodeOnADirectoryOfAnEarlierClusterSuspectsItself(t *testing.T) {
 
 func TestLogOfAClusterOfLostDisksNamesTheOrigin(t *testing.T) {
 	t.Parallel()
-	long(t)
+	longtest.Skip(t)
 	c := formatted[*counter](t, 3)
 	for i, config := range c.configs {
 		require.NoError(t, os.RemoveAll(config.Dir))

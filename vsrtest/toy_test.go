@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/vsrtest"
 )
 
@@ -30,10 +31,7 @@ func TestAReplicaThatErasesAnAcknowledgedOpFails(t *testing.T) {
 
 func TestCorrectReplicasWithSlowWritesAndGapsPass(t *testing.T) {
 	t.Parallel()
-	seeds := 200
-	if testing.Short() {
-		seeds = 20
-	}
+	seeds := longtest.Size(200, 20)
 	for _, switches := range []string{carefulToy, "checkpoints", "begin_1"} {
 		result := runToy(t, switches, seeds)
 		require.True(t, result.Passed(), "%s: %v", switches, result)
@@ -42,9 +40,7 @@ func TestCorrectReplicasWithSlowWritesAndGapsPass(t *testing.T) {
 
 func TestEachBugOfAReplicaWithSlowWritesIsFound(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-long runs it")
-	}
+	longtest.Skip(t)
 	for _, bug := range []string{
 		"ack_early", "count_self", "ack_before_view", "vote_before_view", "start_before_view",
 		"view_first", "rewrite", "adopt_null", "repeat_null", "boot_null", "empty_is_new",

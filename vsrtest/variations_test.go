@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/vsrtest"
 )
 
@@ -329,10 +330,7 @@ func (v *variant) prepare(from int, m note, current bool) {
 
 func TestSafeVariationsPass(t *testing.T) {
 	t.Parallel()
-	seeds := 1000
-	if testing.Short() {
-		seeds = 60
-	}
+	seeds := longtest.Size(1000, 60)
 	for _, replicas := range []int{3, 5} {
 		for _, recovery := range []vsrtest.Recovery{"none", "diskless", "durable"} {
 			t.Run(fmt.Sprintf("%d/%s", replicas, recovery), func(t *testing.T) {

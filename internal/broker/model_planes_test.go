@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/models/planes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -261,10 +262,7 @@ func (r *planesRun) run(seed uint64, afterAct func()) string {
 
 func TestTheBrokersTakeOnlyStepsOfPlanes(t *testing.T) {
 	t.Parallel()
-	seeds, taken := uint64(100), map[planes.ActionKind]int{}
-	if testing.Short() {
-		seeds = 4
-	}
+	seeds, taken := longtest.Size[uint64](100, 4), map[planes.ActionKind]int{}
 	for seed := range seeds {
 		assert.Empty(t, newPlanesRun(t, taken).run(seed, func() {}), "seed %d", seed)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -146,9 +147,7 @@ func TestCounterexampleAsMermaid(t *testing.T) {
 
 // SANY must take what is written, for every kind of module.
 func TestCounterexampleAsTLA(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, name := range []string{
 		"bug-start_hollow", "journal-bug-adopt_torn", "sessions-bug-birth_ignored",

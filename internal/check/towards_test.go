@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -19,9 +20,7 @@ func seeded(seed uint64) explore.Random {
 
 func TestWalksOfEachModuleReachItsGoals(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	for _, tc := range []struct{ cfg, goal string }{
 		{"merge-graph-fetch", "ParkedWithoutABody"},
 		{"merge-graph-fetch", "CarriedOver"},

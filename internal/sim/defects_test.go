@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // firstFailure runs seeds from 1 on until one fails other than by a tolerated kind.
@@ -33,9 +34,7 @@ func firstFailure(
 
 // The swarm finds each rule that a core breaks on purpose, by the check that is there for it.
 func TestEachDefectIsCaught(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	const seeds = 300
 	for _, tc := range []struct {

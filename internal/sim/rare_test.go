@@ -9,15 +9,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // What is rare happens, and nothing comes of it.
 func TestSwarmWithWhatIsRare(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(60)
-	if testing.Short() {
-		seeds = 15
-	}
+	seeds := longtest.Size[uint64](60, 15)
 	for _, replicas := range []int{3, 5} {
 		result, err := Swarm(context.Background(), 1, seeds,
 			Options{Faults: FaultsSwarm, Rare: true, Replicas: replicas}, nil)

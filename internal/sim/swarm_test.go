@@ -11,15 +11,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/sim"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // The seeds of every day: all pass, and among them everything happens that can.
 func TestSwarm(t *testing.T) {
 	t.Parallel()
-	last := uint64(120)
-	if testing.Short() {
-		last = 40
-	}
+	last := longtest.Size[uint64](120, 40)
 	result, err := sim.Swarm(context.Background(), 1, last,
 		sim.Options{Faults: sim.FaultsSwarm}, nil)
 	require.NoError(t, err)
@@ -120,10 +118,7 @@ func TestASwarmRefusesWhatItCannotRun(t *testing.T) {
 // Groups of every size survive faults; those of three are TestSwarm's.
 func TestGroupsOfEverySizeSurviveFaults(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(5)
-	if testing.Short() {
-		seeds = 2
-	}
+	seeds := longtest.Size[uint64](5, 2)
 	for replicas := 1; replicas <= vsr.ReplicaCountMax; replicas++ {
 		committed := 0
 		for seed := range seeds {

@@ -8,15 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // A replica loses its disk while everything else goes wrong as well (R16).
 func TestSwarmWithALostDisk(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(60)
-	if testing.Short() {
-		seeds = 15
-	}
+	seeds := longtest.Size[uint64](60, 15)
 	for _, replicas := range []int{3, 4, 5} {
 		result, err := Swarm(context.Background(), 1, seeds/uint64(replicas-2),
 			Options{Faults: FaultsSwarm, Wipe: true, Replicas: replicas}, nil)

@@ -12,6 +12,7 @@
 //   - collector: tunes the garbage collector of a node's process.
 //   - socket, ports: TCP options, and free loopback ports.
 //   - cpu: CPU time.
+//   - longtest: keeps long tests out of a run with -short.
 //   - lists, boxed, u128: operations on slices, values of any type, and the bytes of 128-bit
 //     numbers.
 package util

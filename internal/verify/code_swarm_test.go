@@ -5,15 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/internal/verify/mutants"
 )
 
 // A rate counts all the seeds that fail, also behind the first; one that no seed sees has none.
 func TestARateCountsTheSeedsThatFail(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	found := FindCodeMutants()
 	p, err := found.Lookup("vsr_sends_before_durable")
@@ -34,9 +33,7 @@ func TestARateCountsTheSeedsThatFail(t *testing.T) {
 
 // Of three mutants seeds find one and miss another; no simulator runs the code of the third.
 func TestAMutantThatNoSeedFindsFails(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	found := FindCodeMutants()
 	p, err := found.Lookup("vsr_sends_before_durable")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -49,10 +50,7 @@ func recordChanges(t *testing.T, seed uint64) *traces.Trace {
 
 func TestASoundRunWithChangesOfMembersIsUndecidedInVersion2(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(4)
-	if testing.Short() {
-		seeds = 1
-	}
+	seeds := longtest.Size[uint64](4, 1)
 	for seed := range seeds {
 		trace := recordChanges(t, seed+1)
 		check := conformFile(t, trace.Path)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/judge/tamper"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -23,9 +24,7 @@ func TestEachWrongCheckpointIsMadeAndRejectedAtItsLine(t *testing.T) {
 
 // The control can fail: by a change that is none, and by an event that no run has.
 func TestAControlOfCheckpointsThatShowsNothingFails(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	nothing := func(*traces.Event) {}
 	for name, tc := range map[string]struct {

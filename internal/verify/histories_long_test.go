@@ -6,13 +6,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestLongHistoriesAreDecided(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	checks := LongHistories().Run(t.Context())
 	require.Len(t, checks, 1)

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/internal/verify/corpus"
 	"github.com/viewstamp/viewstamp/traces"
@@ -41,9 +42,7 @@ func TestTheModelSeesWhatNoOtherCheckOfWholeProcessesDoes(t *testing.T) {
 
 func TestWholeProcessesConformToTheModel(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	checks := do(t, Nodes(1, 40, nodes.Options{Ticks: 600}, true, nil))
 	require.Equal(t, []string{"sim/nodes", "sim/nodes-coverage"}, names(checks))
 	require.Equal(t, runner.Passed, checks[0].Status, checks[0].Reason)

@@ -7,15 +7,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 // NoStall says that a quiet state has left nothing undone. That is all of liveness only if
 // every run of fair steps ends in one.
 func TestFairStepsMakeNoCycle(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, c := range []Config{
 		bound(1, 1, 0, Walk), bound(1, 1, 0, WalkAndPipeline), bound(1, 1, 1, Walk),

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -41,9 +42,7 @@ func with(c Config, m Mutant) Config {
 
 // The figures are TLC's for the same constants.
 func TestCleanProtocolHasTheGraphOfTheSpec(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, tc := range []struct {
 		name            string

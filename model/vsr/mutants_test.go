@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -17,9 +18,7 @@ import (
 // visits two million states, some 20 s of CPU, and is left to "viewstamp check"; the
 // test below follows its counterexample.
 func TestMutantsAreCaught(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, tc := range []struct {
 		mutant   Mutant

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // successor is a step and what everybody can see of the state after it.
@@ -116,9 +118,7 @@ func settledWalk(c *Config, random *rand.Rand) (State, bool) {
 }
 
 func TestAStateWithoutItsHistoryTakesTheSameSteps(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	told, tried := 0, 0
 	for seed := range uint64(100) {

@@ -24,6 +24,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/statefile"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 	"github.com/viewstamp/viewstamp/internal/util/combine"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -310,9 +311,7 @@ func runDrill(t *testing.T, seed uint64, patience time.Duration, script func(*dr
 
 func TestCommandsGoOnWithSlowMachines(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; it runs without -short")
-	}
+	longtest.Skip(t)
 	first, count := Seeds(t, 24)
 	for seed := first; seed-first < count; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -326,10 +325,7 @@ func TestCommandsGoOnWithSlowMachines(t *testing.T) {
 // is thus of use only if the new disk waits for it.
 func TestANewDiskOutwaitsFrozenSnapshotsThatAreAllSilent(t *testing.T) {
 	t.Parallel()
-	silences := []int{1, 5, 7, 9, 10, 11, 14, 20, 23, 33, 55}
-	if testing.Short() {
-		silences = []int{10}
-	}
+	silences := longtest.Size([]int{1, 5, 7, 9, 10, 11, 14, 20, 23, 33, 55}, []int{10})
 	for _, seconds := range silences {
 		silence := time.Duration(seconds) * time.Second
 		for _, seed := range []uint64{0, 22, 34, 36} { // All but the first starve if turns never grow.

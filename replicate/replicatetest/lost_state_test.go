@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
 )
@@ -176,9 +177,7 @@ func TestADigestFromTheRowsShowsEachLoss(t *testing.T) {
 // The machines that lose rows are wrong, but their snapshots differ as those with tombstones do.
 func TestOtherBytesAloneAreReportedAndDoNotFail(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; it runs without -short")
-	}
+	longtest.Skip(t)
 	for traits, note := range map[string]string{
 		"tombstones":                        "undecided",
 		"dirty flag, computed digest":       "differs after a CrashPoint",
@@ -198,9 +197,7 @@ func TestOtherBytesAloneAreReportedAndDoNotFail(t *testing.T) {
 
 func TestALayoutIsNoMistake(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; it runs without -short")
-	}
+	longtest.Skip(t)
 	for _, layout := range []string{
 		"", "counts transactions", "counts restores", "free pages", "journal",
 	} {

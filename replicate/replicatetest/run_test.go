@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
 )
@@ -120,9 +121,7 @@ func TestAModelThatPanicsIsNamed(t *testing.T) {
 
 func TestAnUndecidedHistoryIsNoPass(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	store := storeTest("")
 	store.Model.Partition = nil
 	// Each order has a state of its own, and no order gets beyond 100 operations.

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/generate"
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	model "github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -55,9 +56,7 @@ func read(t *testing.T, data []byte) *traces.Trace {
 
 func TestRecordedRunsConform(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	for _, faults := range []sim.Faults{
 		sim.FaultsNone, sim.FaultsLight, sim.FaultsHeavy, sim.FaultsSwarm,
 	} {

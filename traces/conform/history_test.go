@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )
@@ -31,9 +32,7 @@ func judge(t *testing.T, trace *traces.Trace, every int) (conform.Report, int) {
 // traces that conform and for those that do not.
 func TestOpsThatArePutAsideChangeNoVerdict(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	for _, faults := range []sim.Faults{
 		sim.FaultsNone, sim.FaultsLight, sim.FaultsHeavy, sim.FaultsSwarm,
 	} {

@@ -13,12 +13,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/inspect"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestManyPartitionsNeedFewOpenFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	const partitions, files = 100, 64
 	p := newProcesses(t, 1)
@@ -57,9 +56,7 @@ func (p *processes) damage(i int, directory, pattern string, at int) {
 }
 
 func TestNodesStartWithDamagedPartitionsAndRepairThem(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	p := started(t, 3)
 	p.fillLarge()
@@ -106,9 +103,7 @@ func TestASmallSegmentThatIsCutAtBootIsRepaired(t *testing.T) {
 }
 
 func TestASingleNodeServesItsOtherPartitionsBesideADamagedOne(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	p := started(t, 1)
 	p.fillLarge()

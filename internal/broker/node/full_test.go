@@ -15,6 +15,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // A disk that fills up is an answer to clients, not a crash: nothing that was acknowledged is
@@ -94,9 +95,7 @@ func fillDisk(t *testing.T, name string) {
 // When the disks of all nodes are full, an operator can still log in, read, purge and delete, and
 // sends work again afterwards. It does not matter who has filled the disks.
 func TestFullDisksAreNoLockOut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, tc := range []struct {
 		name    string

@@ -24,6 +24,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/node"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func (p *processes) awaitLog(i int, text string) {
@@ -151,9 +152,7 @@ func TestASessionEndsWithItsToken(t *testing.T) {
 }
 
 func TestFailedLoginsAreThrottledApartFromOthers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	p, root := alone(t, "")
 	_, err := root.CreateUser(t.Context(),

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/models/failover"
 	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // These tests run production cores, with real timers, under the faults of each initial state. Each
@@ -249,10 +250,7 @@ func firstDifference(
 
 func TestTheCoresTakeTheStepsOfTheModel(t *testing.T) {
 	t.Parallel()
-	stride, taken := 1, map[failover.ActionKind]int{}
-	if testing.Short() {
-		stride = 13
-	}
+	stride, taken := longtest.Size(1, 13), map[failover.ActionKind]int{}
 	for _, c := range []struct {
 		failover.Config
 		stride int

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/models/fitness"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 var times = detector.Times{Interval: 2, Timeout: 15, Slow: 4}
@@ -88,10 +89,7 @@ func firstDifference(config fitness.Config, stride int) string {
 // The strides are primes, so that a sample meets each choice of slow disks.
 func TestTheDetectorSettlesOnTheVerdictsOfTheModel(t *testing.T) {
 	t.Parallel()
-	stride := 1
-	if testing.Short() {
-		stride = 13
-	}
+	stride := longtest.Size(1, 13)
 	assert.Empty(t, firstDifference(fitness.Config{N: 3, Delays: true}, 1))
 	assert.Empty(t, firstDifference(fitness.Config{N: 4, Delays: true}, stride))
 	assert.Empty(t, firstDifference(fitness.Config{N: 4, Learners: 1, Delays: true}, stride))

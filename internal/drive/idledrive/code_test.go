@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/models/idle"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // These tests run three production nodes. Node 0 leads, and node 1 is the module's backup. The
@@ -171,10 +172,7 @@ func (c *comparison) run() string {
 
 func TestTheNodesTakeOnlyStepsOfTheModel(t *testing.T) {
 	t.Parallel()
-	seeds, taken := uint64(100), map[idle.ActionKind]int{}
-	if testing.Short() {
-		seeds = 5
-	}
+	seeds, taken := longtest.Size[uint64](100, 5), map[idle.ActionKind]int{}
 	for seed := range seeds {
 		assert.Empty(t, newComparison(t, seed, taken).run(), "seed %d", seed)
 	}

@@ -10,13 +10,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestTheModelExplainsRecordingsOfSeveralGroups(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	const seeds = 400
 	for _, b := range journaldrive.GroupsRecordingBounds() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -11,13 +11,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	disk "github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestTheCodeFollowsWalksOfSeveralGroups(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	const walks = 200
 	for _, b := range journaldrive.GroupsBounds() {
 		t.Run(b.Name, func(t *testing.T) {

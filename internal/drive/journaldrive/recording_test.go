@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 const boots = 6
@@ -22,9 +23,7 @@ func recording(t *testing.T, seed uint64) journaldrive.Recording {
 
 func TestTheModelExplainsRecordings(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	const seeds = 200
 	var sum journaldrive.Explained
 	for seed := range uint64(seeds) {

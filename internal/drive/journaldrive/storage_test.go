@@ -8,12 +8,11 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestTheCodeFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, b := range journaldrive.Graphs() {
 		t.Run(b.Name, func(t *testing.T) {
@@ -41,9 +40,7 @@ func TestTheCodeFollowsSomePathsOfLargeGraphs(t *testing.T) {
 
 func TestTheCodeFollowsRandomWalks(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	const walks = 100
 	for _, b := range journaldrive.Large() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 var seeds = flag.Uint64("seeds", 0, "how many schedules each plan gets in the test of the cores")
@@ -51,9 +52,7 @@ func TestTheCoresTakeOnlyStepsOfTheModel(t *testing.T) {
 }
 
 func TestTheModelRefusesStepsOfBrokenCores(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		setup

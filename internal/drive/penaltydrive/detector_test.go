@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/models/penalty"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // These tests walk the model at random, and run the production detector of node 0 for one timeout
@@ -107,10 +108,7 @@ func firstDifference(c penalty.Config, seeds uint64) string {
 
 func TestTheDetectorTakesTheStepsOfTheModel(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(300)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := longtest.Size[uint64](300, 10)
 	for n := 3; n <= penalty.NodesMax; n++ {
 		assert.Empty(t, firstDifference(penalty.Config{N: n, Memory: memory}, seeds), "%d nodes", n)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -42,9 +43,7 @@ func requireRefinement(t *testing.T, all []Bounds) {
 }
 
 func TestCoresRefineTheModel(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	requireRefinement(t, []Bounds{
 		{Replicas: 3, Requests: 1, Views: 1},
@@ -125,9 +124,7 @@ func projections(t *testing.T, b Bounds) map[string]bool {
 
 // The reductions of doc.go lose nothing: without them the replicas show the same.
 func TestTheReducedSearchShowsWhatTheUnreducedShows(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, b := range []Bounds{
 		{Replicas: 3, Requests: 1},

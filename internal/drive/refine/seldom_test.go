@@ -5,14 +5,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 // What is left to a search is taken there: it is no excuse for what nobody takes.
 func TestTheSearchesTakeWhatWalksMiss(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	bySearch := map[string][]string{}
 	for branch, search := range seldomWalked {

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // beyond are bounds that no search could go through.
@@ -15,9 +16,7 @@ func beyond(defects vsr.Defects) Bounds {
 }
 
 func TestWalksGoBeyondTheSearchesAndTakeEveryAction(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	r, err := Walk(context.Background(), beyond(0), 30, 1000)
 	require.NoError(t, err)
@@ -31,9 +30,7 @@ func TestWalksGoBeyondTheSearchesAndTakeEveryAction(t *testing.T) {
 }
 
 func TestWalksFindDefectsOfTheCore(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for _, defect := range []vsr.Defects{
 		vsr.DefectNarrowRepair, vsr.DefectVolatileView, vsr.DefectSendFirst, vsr.DefectStartHollow,

@@ -10,14 +10,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/sessiondrive"
 	model "github.com/viewstamp/viewstamp/internal/models/sessions"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 func TestTheTableFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	for _, b := range sessiondrive.Graphs() {
 		c := b.Config
 		t.Run(b.Name, func(t *testing.T) {
@@ -46,9 +45,7 @@ func TestTheTableFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 
 func TestTheTableFollowsRandomWalks(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	const walks = 300
 	for _, b := range sessiondrive.Large() {
 		t.Run(b.Name, func(t *testing.T) {

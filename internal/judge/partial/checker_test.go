@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/judge/iggysim"
 	"github.com/viewstamp/viewstamp/internal/judge/iggysim/sample"
 	"github.com/viewstamp/viewstamp/internal/judge/partial"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -153,9 +154,7 @@ func rejected(t *testing.T, name string, defect sample.Defect, place sample.Plac
 }
 
 func TestEachDefectOfUpstreamsLogsIsRejectedAtItsLine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	for name, lines := range upstream(t) {
 		for _, defect := range sample.Defects() {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -21,9 +22,7 @@ func shippedDir(t *testing.T) string {
 }
 
 func TestShippedHistoriesHaveTheVerdictsOfPorcupinesTests(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	results, err := Check(t.Context(), shippedDir(t), 10*time.Minute)
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/judge/tracemerge"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )
@@ -80,10 +81,7 @@ func (r *run) merge(t *testing.T) (*tracemerge.Result, *traces.Trace) {
 
 func TestTheMergeNeedsNoSharedClock(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(30)
-	if testing.Short() {
-		seeds = 2
-	}
+	seeds := longtest.Size[uint64](30, 2)
 	for seed := uint64(1); seed <= seeds; seed++ {
 		options := nodes.Options{Seed: seed, Ticks: 500, Groups: 2, Clients: 3}
 		if seed%2 == 1 {

@@ -13,14 +13,12 @@ import (
 // Path is a path of the model: an initial state and then a step at a time.
 type Path = []explore.Step[vsr.State, vsr.Action]
 
-// Options go into the header of each trace, or bound the work.
+// Options go into the header of each trace, or count the traces.
 type Options struct {
 	// Spec is the sha256, in hex, of the module files that the model follows.
 	Spec string
 	// Commit is the revision of the generating program; may be empty.
 	Commit string
-	// Limit bounds the states of a graph that Edges covers; 0 means no bound.
-	Limit int
 	// Coverage, unless nil, counts every path that becomes a trace.
 	Coverage *Coverage
 }
@@ -29,8 +27,7 @@ type Options struct {
 // the given constants, one trace per path. It holds the whole cover in memory: for a
 // graph of more than some ten thousand states use [EachEdges].
 //
-// Errors: the constants are not valid or not bounded; the graph has more than
-// Options.Limit states; the context ended.
+// Errors: the constants are not valid or not bounded; the context ended.
 func Edges(ctx context.Context, c vsr.Config, o Options) ([]*traces.Trace, error) {
 	var all []*traces.Trace
 	err := EachEdges(ctx, c, o, func(t *traces.Trace) error {
@@ -51,7 +48,7 @@ func EachEdges(
 	if !c.Bounded() {
 		return fmt.Errorf("cover edges of %v: its state graph is infinite; set bounds", c)
 	}
-	return explore.EachCover(ctx, vsr.Model(c), o.Limit, func(path Path) error {
+	return explore.EachCover(ctx, vsr.Model(c), 0, func(path Path) error {
 		if len(path) < 2 {
 			return nil // A state without any edge: nothing happens in it.
 		}

@@ -200,8 +200,6 @@ func TestWhatCannotBeGenerated(t *testing.T) {
 	_, err = Edges(ctx, bound(1, vsr.Unbounded, 0, vsr.Walk), options)
 	assert.EqualError(t, err,
 		"cover edges of vsr (1,unbounded,0) walk: its state graph is infinite; set bounds")
-	_, err = Edges(ctx, good, Options{Limit: 100})
-	assert.ErrorIs(t, err, explore.ErrTooLarge)
 	_, err = Walks(vsr.Config{N: 3}, 1, 1, 1, options)
 	assert.ErrorContains(t, err, "walk: Drivers is Drivers(0)")
 	_, err = Walks(good, 1, -1, 1, options)

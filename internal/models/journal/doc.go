@@ -2,8 +2,7 @@
 //
 // [Journal] models Journal.tla: the WAL, superblock and checkpoint of one replica, with a crash
 // possible at every step, and with corruption. Its mutant truncate_to_frontier reproduces
-// iggy#4632. [Groups] models Groups.tla: several groups on one disk, in coarser
-// steps.
+// iggy#4632. [Groups] models JournalGroups.tla: several groups on one disk, in coarser steps.
 //
 // Each model has the initial states, actions, mutants and invariants of its module, and at equal
 // bounds the same labelled state graph. [Actions] and [GroupsActions] list each action with

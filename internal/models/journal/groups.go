@@ -5,7 +5,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-// Groups returns the model of Groups.tla under c: one WAL and one
+// Groups returns the model of JournalGroups.tla under c: one WAL and one
 // superblock for all groups of a node. With c.Bugs empty all invariants hold; the comment
 // of each invariant names the mutants that break it.
 //

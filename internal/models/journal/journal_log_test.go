@@ -8,42 +8,24 @@ import (
 	"pgregory.net/rapid"
 )
 
-// logOf returns the log with the given headers.
-func logOf(headers []uint8) Log {
-	var l Log
-	for _, h := range headers {
-		l = l.add(h)
-	}
-	return l
-}
-
-// headersOf returns the headers of a log.
-func headersOf(l Log) []uint8 {
-	headers := []uint8{}
-	for o := uint8(1); o <= l.head(); o++ {
-		headers = append(headers, l.at(o))
-	}
-	return headers
-}
-
 func TestALogIsTheSequenceOfItsHeaders(t *testing.T) {
 	t.Parallel()
 	header := rapid.Uint8Range(0, journalHeaders-1)
 	rapid.Check(t, func(t *rapid.T) {
 		headers := rapid.SliceOfN(header, 0, OpMax).Draw(t, "headers")
-		l := logOf(headers)
-		require.Equal(t, headers, headersOf(l))
+		l := LogOf(headers...)
+		require.Equal(t, headers, l.Views())
 		n := rapid.Uint8Range(0, OpMax+1).Draw(t, "n")
 		cut := min(int(n), len(headers))
-		assert.Equal(t, headers[:cut], headersOf(l.prefix(n)))
-		assert.Equal(t, headers[cut:], headersOf(l.suffix(n)))
+		assert.Equal(t, headers[:cut], l.prefix(n).Views())
+		assert.Equal(t, headers[cut:], l.suffix(n).Views())
 		assert.Equal(t, l, l.prefix(n).then(l.suffix(n)))
 		if len(headers) > 0 {
 			op := rapid.IntRange(1, len(headers)).Draw(t, "op")
 			other := header.Draw(t, "other")
 			changed := append([]uint8{}, headers...)
 			changed[op-1] = other
-			assert.Equal(t, changed, headersOf(l.with(uint8(op), other)))
+			assert.Equal(t, changed, l.with(uint8(op), other).Views())
 			assert.Equal(t, headers[len(headers)-1], l.last())
 		}
 		assert.True(t, l.prefix(n).fits(l, journalHeaders))
@@ -54,14 +36,14 @@ func TestALogIsTheSequenceOfItsHeaders(t *testing.T) {
 func TestFitsTakesAnUnknownHeaderForAny(t *testing.T) {
 	t.Parallel()
 	const unknown = 2
-	zero, one, open := logOf([]uint8{0}), logOf([]uint8{1}), logOf([]uint8{unknown})
+	zero, one, open := LogOf(0), LogOf(1), LogOf(unknown)
 	assert.False(t, zero.fits(one, unknown))
 	assert.True(t, zero.fits(open, unknown))
 	assert.True(t, open.fits(one, unknown))
 	assert.False(t, open.fits(0, unknown))
 	assert.True(t, open.holds(unknown))
 	assert.False(t, zero.holds(unknown))
-	assert.Equal(t, logOf([]uint8{0, unknown}), zero.pad(2, unknown))
+	assert.Equal(t, LogOf(0, unknown), zero.pad(2, unknown))
 }
 
 func TestEveryLogHasItsNumber(t *testing.T) {
@@ -75,5 +57,5 @@ func TestEveryLogHasItsNumber(t *testing.T) {
 	count = 0
 	eachJournalLog(1, 2, func(Log) { count++ })
 	assert.Equal(t, 3, count)
-	assert.Panics(t, func() { logOf([]uint8{0, 0, 0}) })
+	assert.Panics(t, func() { LogOf(0, 0, 0) })
 }

@@ -2,6 +2,8 @@ package modeltest
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -123,9 +125,9 @@ func Refuses[C interface{ Validate() error }, M, K any](
 	if err := valid.Validate(); err != nil {
 		t.Fatalf("the config is invalid before any change: %v", err)
 	}
-	for want, change := range changes {
+	for _, want := range slices.Sorted(maps.Keys(changes)) {
 		c := valid
-		change(&c)
+		changes[want](&c)
 		if got := fmt.Sprint(c.Validate()); !strings.Contains(got, want) || strings.Contains(got, "\n") {
 			t.Errorf("the error is %q, expected one line with %q", got, want)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/retention"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 type config = retention.Config
@@ -172,9 +173,7 @@ func TestAPurgeIsOnceInItsGeneration(t *testing.T) {
 }
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	c := config{
 		N: 2, Segment: 1, Age: 1, Consumers: 1, MaxOp: 3, MaxPurge: 1, MaxRestart: 1, Polls: true,

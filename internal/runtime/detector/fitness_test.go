@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestANodeThatMovesFarAwayStaysFit(t *testing.T) {
@@ -198,10 +199,7 @@ func (c *cluster) lastingPrimaries() (lasting Nodes) {
 // eachPartialPartition visits all graphs of up to five nodes and a sample of larger ones. A short
 // test samples those of five too.
 func eachPartialPartition(visit func(c *cluster, name string)) {
-	graphsMax := uint32(1024)
-	if testing.Short() {
-		graphsMax = 64
-	}
+	graphsMax := longtest.Size[uint32](1024, 64)
 	for count := 3; count <= vsr.ReplicaCountMax; count++ {
 		graphs := uint32(1) << (count * (count - 1) / 2)
 		random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // It is seeded.

@@ -7,15 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // Shrinking stays in the profile of its failure by this.
 func TestAProfileLeavesWhatWasAskedFor(t *testing.T) {
 	t.Parallel()
-	groupCounts := []int{1, 2, 3, 4}
-	if testing.Short() {
-		groupCounts = []int{1, 4}
-	}
+	groupCounts := longtest.Size([]int{1, 2, 3, 4}, []int{1, 4})
 	for _, profile := range []nodes.Season{
 		nodes.SeasonRush, nodes.SeasonCramped, nodes.SeasonFlooded,
 	} {

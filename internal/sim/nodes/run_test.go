@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -92,10 +93,7 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 	t.Parallel()
 	only := []string{"partition", "clog", "filter"}
 	weather := map[uint64]bool{}
-	seeds := uint64(10)
-	if testing.Short() {
-		seeds = 3
-	}
+	seeds := longtest.Size[uint64](10, 3)
 	for seed := range seeds {
 		one := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 1})
 		many := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 9, Groups: 4})
@@ -111,9 +109,7 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 
 func TestSeedsPass(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make verify and make test-full run such a sample")
-	}
+	longtest.Skip(t) // make verify runs such a sample too.
 	for seed := range uint64(40) {
 		result := run(t, nodes.Options{Seed: seed, Ticks: 600})
 		assert.True(t, result.Passed, result.String())
@@ -135,10 +131,7 @@ func TestMoreClientsThanRowsAreAnsweredInTime(t *testing.T) {
 
 func TestClustersOfEverySizePass(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(6)
-	if testing.Short() {
-		seeds = 1
-	}
+	seeds := longtest.Size[uint64](6, 1)
 	for replicas := 1; replicas <= 6; replicas++ {
 		for seed := range seeds {
 			result := run(t, nodes.Options{Seed: seed, Ticks: 500, Replicas: replicas})

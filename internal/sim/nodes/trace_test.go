@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -126,9 +127,7 @@ func TestEachFieldOfAnEventTakesMoreThanOneValue(t *testing.T) {
 // between them shows a state that the replica never acts on.
 func TestNoEventShowsAChangeOfViewHalfDone(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	const seedsMax = 200
 	type replica struct {
 		group string

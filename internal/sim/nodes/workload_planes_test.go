@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/judge/planecheck"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestHistoriesOfBothPlanesAreLinearizable(t *testing.T) {
@@ -40,9 +41,7 @@ func TestRegistersDoNotSwampASlowLog(t *testing.T) {
 
 func TestHandoversWaitForTheCommit(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	ended, skipped := 0, 0
 	for seed := range uint64(30) {
 		result := mustPass(t, Options{Seed: seed, Workload: workloadPlanes})

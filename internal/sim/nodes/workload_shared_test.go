@@ -4,14 +4,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 func TestCombinedSendsOfASharedClientHaveALinearizableHistory(t *testing.T) {
 	t.Parallel()
-	wanted := 10
-	if testing.Short() {
-		wanted = 1
-	}
+	wanted := longtest.Size(10, 1)
 	combined := 0
 	for seed, runs := uint64(0), 0; runs < wanted || combined == 0; seed++ {
 		require.Less(t, seed, uint64(1000), "too few seeds have a shared client that combines")

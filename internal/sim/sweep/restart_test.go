@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // A node with a machine on disk that returns with its files must get what it lacks from the log.
@@ -27,10 +29,7 @@ func (m *member) missPeriods(ctx context.Context, periods int) {
 
 func TestARestartFetchesNoDatabase(t *testing.T) {
 	t.Parallel()
-	sizes := []int{3, 5}
-	if testing.Short() {
-		sizes = sizes[:1]
-	}
+	sizes := longtest.Size([]int{3, 5}, []int{3})
 	for _, size := range sizes {
 		t.Run(fmt.Sprint(size, " nodes"), func(t *testing.T) {
 			t.Parallel()

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/core"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -56,9 +57,7 @@ func TestAnExpressionWithoutOneCertainValueIsAnError(t *testing.T) {
 
 func TestTheStateGraphsOfCoreAreThoseOfTLC(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	files, err := spec.ModuleFiles("Core")
 	require.NoError(t, err)
 	module := parse(t, "Core", files)

@@ -13,14 +13,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
-// long keeps a test out of the gate, which has about two minutes for the tests of this package.
-func long(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
-}
-
 func findTools(t *testing.T) *tlc.Tools {
 	t.Helper()
 	tools, err := tlc.Locate(t.Context())

@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -92,7 +93,7 @@ func compareGraph(t *testing.T, m *Module, name string) (want, got spec.GoldenGr
 // also show that the history variables change no graph, and that the axioms, the invariant and the
 // guard of each action can hold together.
 func TestTheTranslationHasTheStateGraphsOfTLC(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	t.Parallel()
 	for module, c := range map[string]struct{ cfgs, disabled []string }{
 		"Core": {

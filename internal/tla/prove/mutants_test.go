@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -81,7 +82,7 @@ var beyondTheProofs = map[string][]string{
 
 // A reachable state that violates the invariant refutes the proof without any help from the solver.
 func TestTheInvariantFailsOnTheCounterexampleOfEachMutant(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	t.Parallel()
 	manifest, err := spec.Read()
 	require.NoError(t, err)
@@ -109,7 +110,7 @@ func TestTheInvariantFailsOnTheCounterexampleOfEachMutant(t *testing.T) {
 
 // Each state on the way is reachable, so no better invariant could save the proof's hints.
 func TestAReachableStateRefutesEachLivenessMutantOfVSR(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	t.Parallel()
 	for _, c := range [][3]string{
 		{"VSRLive", "narrow_repair", "LiveRepair/Executes:enabled"},

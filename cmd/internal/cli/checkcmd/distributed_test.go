@@ -20,6 +20,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -67,16 +68,9 @@ func distribute(
 	return status, out.String(), log.text.String(), ended
 }
 
-func skipIfShort(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
-}
-
 func TestTwoDistributedWorkersFindTheStatesOfOneSearch(t *testing.T) {
 	t.Parallel()
-	skipIfShort(t)
+	longtest.Skip(t)
 	status, stdout, stderr, ended := distribute(t, 2, "--cfg", "ci-110", "--set", "MaxCrash=1",
 		"--json")
 	require.Equal(t, cli.StatusPassed, status, stdout+stderr)
@@ -138,7 +132,7 @@ func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
 		t.Run(cfg, func(t *testing.T) {
 			t.Parallel()
 			if cfg != "3 INVARIANT Small" { // The gate sees one rejection.
-				skipIfShort(t)
+				longtest.Skip(t)
 			}
 			file := clitest.Write(t, "Counter.cfg", "SPECIFICATION Spec\nCONSTANT Max = "+cfg+"\n")
 			status, stdout, stderr, _ := distribute(t, 1, "--spec", folder, "--cfg", file)
@@ -151,7 +145,7 @@ func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
 // Each of these specs has a false property that shows only on a step into a known state.
 func TestDistributedTLCRefusesWhatDependsOnSteps(t *testing.T) {
 	t.Parallel()
-	skipIfShort(t)
+	longtest.Skip(t)
 	for _, name := range []string{"action-property", "action-constraint"} {
 		status, stdout, stderr, _ := distribute(t, 1, "--spec", filepath.Join("testdata", "specs", name))
 		require.Equal(t, cli.StatusUsage, status, stdout+stderr)

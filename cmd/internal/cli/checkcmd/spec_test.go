@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // checkSpec runs "check --spec" with a line that begins with a folder of testdata/specs. The text
@@ -30,7 +31,7 @@ func checkSpec(t *testing.T, line string, more ...string) (status int, text stri
 
 func checkFolder(t *testing.T, dir string, arguments ...string) (status int, text string) {
 	t.Helper()
-	skipIfShort(t)
+	longtest.Skip(t)
 	tlatest.Tools(t)
 	status, stdout, stderr := program.Do(t, append([]string{"check", "--spec", dir}, arguments...)...)
 	return status, stdout + stderr

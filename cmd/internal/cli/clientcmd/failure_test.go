@@ -23,6 +23,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/client/clienttest"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // sendFrom starts "client send shop orders". The result waits for its output and status.
@@ -116,9 +117,7 @@ func TestTailEndsWithItsToken(t *testing.T) {
 }
 
 func TestConnectionFailuresHaveACauseAndAHint(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	server := httptest.NewUnstartedServer(http.NotFoundHandler())
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)

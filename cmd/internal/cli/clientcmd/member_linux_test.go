@@ -17,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // A member whose output is lost has not committed it, so the next member prints it again.
@@ -84,9 +85,7 @@ func TestAMemberEndsWhenItsReaderHasTakenAllAndGone(t *testing.T) {
 }
 
 func TestAMemberWaitsForAReaderThatTakesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	a := newNodeIn(t, filepath.Join(t.TempDir(), "data"), io.Discard,
 		"[clients]", `idle = "5s"`, `member_absence = "1s"`)

@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // partitionsVariable sets the number of partitions under load. "make members" sets 1,000.
@@ -111,15 +112,8 @@ func (o *operator) cycle() {
 	}
 }
 
-func long(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
-}
-
 func TestClusterGrowsShrinksAndIsReplacedThroughKills(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	c := newCluster(t).format()
 	(&operator{cluster: c, load: c.startLoad(partitionCount()), kills: true}).cycle()
 }
@@ -145,7 +139,7 @@ type stored struct {
 }
 
 func TestStoredClusterOfEachReleaseChangesItsMembers(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	ledgers, err := filepath.Glob("../../../../internal/harness/compat/testdata/*/cluster.json")
 	require.NoError(t, err)
 	require.NotEmpty(t, ledgers)

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // featuresVariable names one seed to run in place of the usual ones.
@@ -26,7 +27,7 @@ const featuresVariable = "VIEWSTAMP_FEATURES"
 type features struct{ meshtest.Features }
 
 func TestEveryPairOfFeaturesMeetsEachOperation(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	first, last := 1, meshtest.PairwiseSeeds
 	if seed, err := strconv.Atoi(os.Getenv(featuresVariable)); err == nil {
 		first, last = seed, seed

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // These tests make the ordinary mistakes of an operator, on real processes.
@@ -93,7 +94,7 @@ func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
 }
 
 func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	c := grown(t)
 	load, member := c.startLoad(2), c.nodes[2]
 	elsewhere := c.freeAddresses(1)
@@ -144,7 +145,7 @@ func TestTheCopyThatAMoveLeavesBehindTakesNoPlace(t *testing.T) {
 
 // Release 0.3.0 lets replicas with different capacities diverge, so one halts after the upgrade.
 func TestAHaltedVoterDoesNotCountAsHealthy(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	c := newCluster(t)
 	c.program = clitest.BuildRelease(t, "101d85c7")
 	c.found(3, func(replica int, dir string) {

@@ -29,6 +29,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // oldGroup is the group of the old cluster's only partition.
@@ -36,7 +37,7 @@ const oldGroup wire.GroupID = 1
 
 // Ops, offsets and one producer's request numbers pass 2^32, in the last two epochs.
 func TestAnOldBrokerReplacesADiskGrowsRestartsAndIsRestored(t *testing.T) {
-	long(t)
+	longtest.Skip(t)
 	t.Parallel()
 	young := newCluster(t).format()
 	young.must("client", "stream", "create", "load")

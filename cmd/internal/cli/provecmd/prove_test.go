@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/provecmd"
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 var program = clitest.With(provecmd.Command)
@@ -50,9 +51,7 @@ func TestProveRefusesBadArguments(t *testing.T) {
 // needTools skips a long test in a short run, and where Java or Z3 is missing.
 func needTools(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	skipWithoutTools(t)
 }
 

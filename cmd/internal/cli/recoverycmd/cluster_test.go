@@ -20,6 +20,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -63,9 +64,7 @@ func build(t *testing.T, name, tree string, flags ...string) string {
 // drill begins a long test, and returns the program of this tree.
 func drill(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	longtest.Skip(t)
 	t.Parallel()
 	return build(t, "current", root)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/simcmd"
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -73,10 +74,7 @@ func TestTheReadmesDefectIsFound(t *testing.T) {
 
 func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 	t.Parallel()
-	seeds := "1..2"
-	if testing.Short() {
-		seeds = "1..1"
-	}
+	seeds := longtest.Size("1..2", "1..1")
 	for flags, whole := range map[string]bool{"": true, "--json": true, "--wipe": false} {
 		text, _ := program.Exits(t, cli.StatusPassed, "sim swarm --seeds "+seeds+" "+flags)
 		require.Contains(t, text, "sim/swarm")

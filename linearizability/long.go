@@ -45,6 +45,14 @@ func refuted(witness []*Operation, reason string, args ...any) longResult {
 	}
 }
 
+// lacking returns the violation of a read that lacks the effects of some writes. Each of those
+// writes would be a witness by itself, so the witness is minimal only if it has one write.
+func lacking(read *Operation, writes []*Operation, reason string, args ...any) longResult {
+	found := refuted(append(slices.Clip(writes), read), reason, args...)
+	found.minimal = len(writes) == 1
+	return found
+}
+
 // timeline collects linearization points: the moments at which operations take effect.
 type timeline []point
 

@@ -171,8 +171,8 @@ func (l *kafkaLog) lost(operations []*Operation) longResult {
 	poll := operations[slices.IndexFunc(operations, func(o *Operation) bool {
 		return slices.Contains(l.polls[o], highest)
 	})]
-	sends := slices.Clip(unpolled[:lost])
-	return refuted(append(sends, poll), "lost %s: acknowledged but never polled, although a poll "+
+	sends := unpolled[:lost]
+	return lacking(poll, sends, "lost %s: acknowledged but never polled, although a poll "+
 		"reached offset %d", valuesOf("record", sends), highest.offset)
 }
 

@@ -225,6 +225,7 @@ func TestKafkaAnomalies(t *testing.T) {
 			CheckOptions{Order: true})
 		assert.Equal(t, Kafka, r.Source.History.Model)
 		assert.Contains(t, r.Explanation(), want)
+		assert.False(t, strings.HasPrefix(want, "lost 2") && r.Witness.Minimal, want)
 		if want == "linearizable" {
 			assert.Len(t, r.Partitions[0].Order, 7)
 		}
@@ -252,5 +253,6 @@ func TestALargeSetNamesItsLostElements(t *testing.T) {
 	r := checkText(t, sequential(append(run, "read nil | #{"+strings.Join(members, " ")+"}")...),
 		LoadOptions{}, CheckOptions{})
 	assert.Contains(t, r.Explanation(), "lost 2 elements (77, 12345)")
+	assert.False(t, r.Witness.Minimal, "one lost element is a smaller witness")
 	assert.Zero(t, r.Partitions[0].Steps, "a set needs no search")
 }

@@ -122,10 +122,10 @@ func missed(adds []*Operation, read, last *Operation) longResult {
 	lost := filter(adds, func(o *Operation) bool { return !atLast[o.Input.Value.Text] })
 	if len(lost) == 0 {
 		them := plural(len(adds), "it", "them")
-		return refuted(append(adds, read), "%s %s late: added before a read that lacks %s, but the "+
+		return lacking(read, adds, "%s %s late: added before a read that lacks %s, but the "+
 			"last read has %s", valuesOf("element", adds), plural(len(adds), "is", "are"), them, them)
 	}
-	return refuted(append(lost, read), "lost %s, added before a read that lacks %s",
+	return lacking(read, lost, "lost %s, added before a read that lacks %s",
 		valuesOf("element", lost), plural(len(lost), "it", "them"))
 }
 

@@ -2,6 +2,7 @@ package linearizability
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -30,7 +31,7 @@ func TestWeakenedWitnessesAreViolations(t *testing.T) {
 					continue
 				}
 				w := report.Witness
-				require.True(t, w.Minimal)
+				require.Equal(t, !strings.Contains(w.Reason, " elements ("), w.Minimal, w.Reason)
 				require.Equal(t, Violation, plainVerdict(spec, w.pointers()), "seed %d\n%sof\n%s",
 					seed, describe(w.pointers()), describe(b.pointers()))
 				if len(w.Operations) < len(b.history.Operations) {

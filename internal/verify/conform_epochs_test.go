@@ -21,20 +21,28 @@ var stuttersOfVersion2 = []string{
 	traces.EventRaiseHead, traces.EventRepairHeader,
 }
 
-// recordChanges returns the trace of a simulated run in which the members change, in version 2.
-func recordChanges(t *testing.T, seed uint64) *traces.Trace {
+// recordNodes returns the path of a simulated run's trace, with Header.Continues as given.
+func recordNodes(t *testing.T, options nodes.Options, continues int) string {
 	t.Helper()
-	options := nodes.Options{
-		Seed: seed, Groups: 2, Clients: 2, Only: []string{"member", "wipe", "power_loss", "partition"},
-	}
 	header, err := nodes.TraceHeader(options, "")
 	require.NoError(t, err)
+	header.Continues = continues
 	path := filepath.Join(t.TempDir(), "run.jsonl")
 	w, err := traces.Create(path, header)
 	require.NoError(t, err)
 	options.Trace = record.New(w, record.Options{})
 	_, err = nodes.Run(options)
 	require.NoError(t, multierr.Combine(err, w.Close()))
+	return path
+}
+
+// recordChanges returns the trace of a simulated run in which the members change, in version 2.
+func recordChanges(t *testing.T, seed uint64) *traces.Trace {
+	t.Helper()
+	options := nodes.Options{
+		Seed: seed, Groups: 2, Clients: 2, Only: []string{"member", "wipe", "power_loss", "partition"},
+	}
+	path := recordNodes(t, options, 0)
 	trace, err := traces.ReadFile(t.Context(), path)
 	require.NoError(t, err)
 	trace.Header.Version = traces.VersionEpochs

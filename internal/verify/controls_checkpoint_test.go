@@ -14,10 +14,7 @@ import (
 
 func TestEachWrongCheckpointIsMadeAndRejectedAtItsLine(t *testing.T) {
 	t.Parallel()
-	checks := controlCheckpoints(tamper.CheckpointChanges, 1).Run(t.Context())
-	require.Len(t, checks, 1)
-	c := checks[0]
-	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	c := passed(t, controlCheckpoints(tamper.CheckpointChanges, 1))
 	assert.InDelta(t, len(tamper.CheckpointChanges), c.Figures[runner.FigureRejected], 0)
 	assert.Positive(t, c.Figures[runner.FigureTraces])
 }

@@ -17,10 +17,7 @@ func TestASearchOfCoresTellsItsCoverage(t *testing.T) {
 	for _, name := range []string{"core-transfer-101", "core-solo-222"} {
 		cfg, err := refine.Lookup(name)
 		require.NoError(t, err)
-		checks := Core(cfg, 1, nil).Run(t.Context())
-		require.Len(t, checks, 1)
-		c := checks[0]
-		require.Equal(t, runner.Passed, c.Status, c.Reason)
+		c := passed(t, Core(cfg, 1, nil))
 		require.Positive(t, c.Figures["actions_total"])
 		require.InDelta(t, c.Figures["actions_total"], c.Figures["actions_covered"], 0)
 		require.Contains(t, c.Coverage.Taken, string(vsr.ActionRestart))

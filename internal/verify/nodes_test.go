@@ -1,19 +1,15 @@
 package verify
 
 import (
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/internal/verify/corpus"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 // A recovering replica that takes an answer to an earlier probe does no harm that disks, clients
@@ -69,16 +65,7 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			header, err := nodes.TraceHeader(tc.options, "")
-			require.NoError(t, err)
-			header.Continues = tc.continues
-			path := filepath.Join(t.TempDir(), "run.jsonl")
-			w, err := traces.Create(path, header)
-			require.NoError(t, err)
-			tc.options.Trace = record.New(w, record.Options{})
-			_, err = nodes.Run(tc.options)
-			require.NoError(t, multierr.Combine(err, w.Close()))
-			check := conformFile(t, path)
+			check := conformFile(t, recordNodes(t, tc.options, tc.continues))
 			require.Equal(t, tc.want, check.Status, check.Reason)
 		})
 	}
@@ -88,12 +75,9 @@ func TestACorpusFailsIfItsSeedsNoLongerTakeTheirDisjuncts(t *testing.T) {
 	t.Parallel()
 	job := nodesCorpus()
 	const seed = 23 // Its run is short.
-	require.Equal(
-		t,
-		runner.Passed,
-		checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit"}}).Status,
-	)
-	c := checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit", "Restart/lower_view"}})
+	c := checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit"}})
+	require.Equal(t, runner.Passed, c.Status)
+	c = checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit", "Restart/lower_view"}})
 	require.Equal(t, runner.Failed, c.Status)
 	require.Contains(t, c.Reason, "no longer take Restart/lower_view")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/judge/tamper"
 	"github.com/viewstamp/viewstamp/internal/judge/tlcbatch"
 	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -86,11 +87,7 @@ func TestOpinionsAreHeldAgainstEachOther(t *testing.T) {
 			t.Parallel()
 			o, verdicts := gathered()
 			tc.change(o, verdicts)
-			made, controls := runner.Check{
-				Figures: runner.Figures{},
-			}, runner.Check{
-				Figures: runner.Figures{},
-			}
+			made, controls := runner.Job{}.Empty(), runner.Job{}.Empty()
 			o.compare(verdicts, &made, &controls)
 			assert.Equal(t, []string{tc.made, tc.controls}, []string{made.Reason, controls.Reason})
 			assert.Equal(t, []bool{tc.made == "", tc.controls == ""},
@@ -104,17 +101,16 @@ func TestWithoutTLCASecondOpinionIsSkipped(t *testing.T) {
 	path := recordedFile(t, false)
 	checks, err := ConformByTLC(t.Context(), NoTLC("no Java here"), []string{path}, true)
 	require.NoError(t, err)
-	require.Len(t, checks, 2)
-	assert.Equal(
-		t,
-		[]runner.Status{runner.Passed, runner.Skipped},
-		[]runner.Status{checks[0].Status, checks[1].Status},
-	)
+	assert.Equal(t, []runner.Status{runner.Passed, runner.Skipped}, statuses(checks))
 
 	for _, c := range SecondOpinion(Quick().Opinion, NoTLC("no Java here")).Run(t.Context()) {
 		assert.Equal(t, runner.Skipped, c.Status, c.Name)
 		assert.Equal(t, "no Java here", c.Reason)
 	}
+}
+
+func statuses(checks []runner.Check) []runner.Status {
+	return lists.Map(checks, func(c runner.Check) runner.Status { return c.Status })
 }
 
 // recordedFile records a run, alters one of its events if wrong is set, and writes it.
@@ -171,11 +167,7 @@ func TestATraceOfOtherQuorumsIsRejectedAndEndsNothing(t *testing.T) {
 
 	checks, err := ConformByTLC(t.Context(), NoTLC("no Java here"), []string{path, right}, true)
 	require.NoError(t, err)
-	require.Len(t, checks, 4)
-	var got []runner.Status
-	for _, c := range checks {
-		got = append(got, c.Status)
-	}
+	got := statuses(checks)
 	assert.Equal(t, []runner.Status{runner.Failed, runner.Failed, runner.Passed, runner.Skipped}, got)
 	assert.Contains(t, checks[1].Reason, want)
 }

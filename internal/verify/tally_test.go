@@ -12,34 +12,10 @@ import (
 
 func TestATallyWithoutAnythingFails(t *testing.T) {
 	t.Parallel()
-	c := runner.Check{Figures: runner.Figures{}}
-	sum := newTally()
-	sum.add(runner.Check{Status: runner.Skipped, Figures: runner.Figures{runner.FigureTraces: 1}})
-	sum.into(&c, "traces")
+	c := summed(runner.Check{Status: runner.Skipped, Figures: runner.Figures{runner.FigureTraces: 1}})
 	require.Equal(t, runner.Failed, c.Status)
-	require.Equal(t, "no traces, expected some", c.Reason)
+	require.Equal(t, "no scenarios, expected some", c.Reason)
 	require.Empty(t, c.Figures, "what was skipped counts for nothing")
-}
-
-func TestATallyNamesTheFirstFailure(t *testing.T) {
-	t.Parallel()
-	c := runner.Check{Figures: runner.Figures{}}
-	sum := newTally()
-	sum.add(
-		runner.Check{Name: "a", Status: runner.Passed, Figures: runner.Figures{runner.FigureTraces: 1}},
-	)
-	sum.add(
-		runner.Check{
-			Name:    "b",
-			Status:  runner.Failed,
-			Reason:  "broken",
-			Figures: runner.Figures{runner.FigureTraces: 1},
-		},
-	)
-	sum.into(&c, "traces")
-	require.Equal(t, runner.Failed, c.Status)
-	require.Equal(t, "1 of 2 traces failed; b: broken", c.Reason)
-	require.InDelta(t, 2, c.Figures[runner.FigureTraces], 0)
 }
 
 func names(checks []runner.Check) []string {
@@ -68,12 +44,14 @@ func TestOneUndecidedCheckLeavesTheSumUndecided(t *testing.T) {
 
 func TestASumNamesItsFirstFailure(t *testing.T) {
 	t.Parallel()
+	one := runner.Figures{runner.FigureTraces: 1}
 	c := summed(
-		runner.Check{Name: "a", Status: runner.Undecided, Reason: "no fault", Reproduce: "run a"},
+		runner.Check{Name: "a", Status: runner.Undecided, Reproduce: "run a", Figures: one},
 		runner.Check{Name: "b", Status: runner.Failed, Reason: "stalls", Reproduce: "run b"},
-		runner.Check{Name: "c", Status: runner.Passed, Reproduce: "run c"},
+		runner.Check{Name: "c", Status: runner.Passed, Reproduce: "run c", Figures: one},
 	)
 	assert.Equal(t, runner.Failed, c.Status)
 	assert.Equal(t, "1 of 3 scenarios failed; b: stalls", c.Reason)
+	assert.InDelta(t, 2, c.Figures[runner.FigureTraces], 0)
 	assert.Equal(t, "run b", c.Reproduce)
 }

@@ -1,7 +1,6 @@
 package conform_test
 
 import (
-	"bytes"
 	"slices"
 	"testing"
 
@@ -24,18 +23,10 @@ func compacted(t *testing.T, seed uint64) *traces.Trace {
 // compactedFor is the same of a run of so many ticks.
 func compactedFor(t *testing.T, seed uint64, ticks int) *traces.Trace {
 	t.Helper()
-	var buffer bytes.Buffer
 	header := record.Header(seed, 3, "none")
 	header.Checkpoints = true
-	w, err := traces.NewWriter(&buffer, header)
-	require.NoError(t, err)
-	result, err := sim.Run(sim.Options{
-		Seed: seed, Ticks: ticks, Faults: sim.FaultsSwarm, Trace: record.New(w, record.Options{}),
-	})
-	require.NoError(t, err)
-	require.True(t, result.Passed, "%v", result.Failure)
-	require.NoError(t, w.Close())
-	return read(t, buffer.Bytes())
+	options := sim.Options{Seed: seed, Ticks: ticks, Faults: sim.FaultsSwarm}
+	return read(t, recordedUnder(t, header, options))
 }
 
 func TestRunsWithCheckpointsConform(t *testing.T) {
@@ -43,9 +34,7 @@ func TestRunsWithCheckpointsConform(t *testing.T) {
 	checkpoints, installs := 0, 0
 	for seed := range uint64(24) {
 		trace := compacted(t, seed)
-		report := reportOf(t, trace)
-		require.True(t, report.Passed(), "seed %d: %v", seed, report.Mismatch)
-		require.Equal(t, len(trace.Events), report.Events)
+		report := accepted(t, trace, seed)
 		checkpoints += report.Checkpoints
 		installs += report.Installs
 	}
@@ -113,10 +102,9 @@ func TestAnAlteredCheckpointIsRejectedAtItsLine(t *testing.T) {
 				at = first(trace, tc.action)
 			}
 			tc.change(&trace.Events[at])
-			report := reportOf(t, trace)
-			require.NotNil(t, report.Mismatch, "seed %d, event %d", seed-1, at+1)
-			assert.Equal(t, at+2, report.Mismatch.Line, "%v", report.Mismatch)
-			assert.Contains(t, report.Mismatch.String(), tc.want)
+			mismatch := rejected(t, trace, "seed", seed-1)
+			assert.Equal(t, at+2, mismatch.Line, "%v", mismatch)
+			assert.Contains(t, mismatch.String(), tc.want)
 		})
 	}
 }
@@ -167,9 +155,7 @@ func TestARestartBelowTheCheckpointIsRejected(t *testing.T) {
 		}
 		trace.Events[at].After.CommitMin--
 		trace.Events[at].After.CommitMax--
-		report := reportOf(t, trace)
-		require.NotNil(t, report.Mismatch)
-		assert.Equal(t, at+2, report.Mismatch.Line)
+		assert.Equal(t, at+2, rejected(t, trace).Line)
 		return
 	}
 }
@@ -227,9 +213,7 @@ func TestCheckpointsThatTheHeaderDoesNotNameAreRejected(t *testing.T) {
 			continue
 		}
 		trace.Header.Checkpoints = false
-		report := reportOf(t, trace)
-		require.NotNil(t, report.Mismatch)
-		assert.LessOrEqual(t, report.Mismatch.Step, at+1)
+		assert.LessOrEqual(t, rejected(t, trace).Step, at+1)
 		return
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/models/generate"
@@ -26,16 +27,20 @@ func recording(t *testing.T, options sim.Options) *traces.Trace {
 // recorded is the text of that trace.
 func recorded(t testing.TB, options sim.Options) []byte {
 	t.Helper()
+	options.NoCheckpoints = true
+	return recordedUnder(t, record.Header(options.Seed, 3, "none"), options)
+}
+
+// recordedUnder returns the text of a run's trace. The header selects the form of the protocol.
+func recordedUnder(t testing.TB, header traces.Header, options sim.Options) []byte {
+	t.Helper()
 	var buffer bytes.Buffer
-	w, err := traces.NewWriter(&buffer, record.Header(options.Seed, 3, "none"))
+	w, err := traces.NewWriter(&buffer, header)
 	require.NoError(t, err)
-	options.Trace, options.NoCheckpoints = record.New(w, record.Options{}), true
+	options.Trace = record.New(w, record.Options{})
 	result, err := sim.Run(options)
-	require.NoError(t, err)
-	require.NoError(t, w.Close())
-	if options.Defects == 0 {
-		require.True(t, result.Passed, "%v", result.Failure)
-	}
+	require.NoError(t, multierr.Combine(err, w.Close()))
+	require.True(t, result.Passed || options.Defects != 0, "%v", result.Failure)
 	return buffer.Bytes()
 }
 
@@ -64,9 +69,7 @@ func TestRecordedRunsConform(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(10) {
 				trace := recording(t, sim.Options{Seed: seed, Ticks: 1500, Faults: faults})
-				report := reportOf(t, trace)
-				require.True(t, report.Passed(), "seed %d: %v", seed, report.Mismatch)
-				require.Equal(t, len(trace.Events), report.Events)
+				accepted(t, trace, seed)
 			}
 		})
 	}
@@ -83,8 +86,7 @@ func TestWalksOfTheModelConform(t *testing.T) {
 		walks, err := generate.Walks(config, 1, 5, 120, generate.Options{})
 		require.NoError(t, err)
 		for _, trace := range walks {
-			report := reportOf(t, trace)
-			require.True(t, report.Passed(), "%d replicas: %v", replicas, report.Mismatch)
+			report := accepted(t, trace, replicas)
 			require.Equal(t, 120, report.Events)
 		}
 	}
@@ -140,10 +142,9 @@ func TestAChangedFieldIsRejectedAtItsLine(t *testing.T) {
 			require.NotEmpty(t, places)
 			at := places[len(places)/2]
 			change(&trace.Events[at])
-			report := reportOf(t, trace)
-			require.NotNil(t, report.Mismatch)
-			require.Equal(t, at+1, report.Mismatch.Step)
-			require.Equal(t, at+2, report.Mismatch.Line, "the header is line 1")
+			mismatch := rejected(t, trace)
+			require.Equal(t, at+1, mismatch.Step)
+			require.Equal(t, at+2, mismatch.Line, "the header is line 1")
 		})
 	}
 }
@@ -179,9 +180,7 @@ func TestAChangedArgumentIsRejectedAtItsLine(t *testing.T) {
 				trace := *base
 				trace.Events = slices.Clone(base.Events)
 				change(&trace.Events[at])
-				report := reportOf(t, &trace)
-				require.NotNil(t, report.Mismatch, "change %d", i)
-				require.Equal(t, at+2, report.Mismatch.Line, "change %d", i)
+				require.Equal(t, at+2, rejected(t, &trace, "change", i).Line, "change %d", i)
 			}
 		})
 	}
@@ -234,9 +233,7 @@ func TestSwappedEventsAreRejected(t *testing.T) {
 		trace.Events = append([]traces.Event{}, base.Events...)
 		trace.Events[at], trace.Events[at+1] = b, a
 		renumber(&trace)
-		report := reportOf(t, &trace)
-		require.NotNil(t, report.Mismatch, "swapped at event %d", at+1)
-		require.Equal(t, at+1, report.Mismatch.Step)
+		require.Equal(t, at+1, rejected(t, &trace, "swapped at event", at+1).Step)
 	}
 	require.Positive(t, swapped)
 }
@@ -287,9 +284,7 @@ func conforming(t *testing.T, path string) *traces.Trace {
 	t.Helper()
 	trace, err := traces.ReadFile(t.Context(), path)
 	require.NoError(t, err)
-	report := reportOf(t, trace)
-	require.True(t, report.Passed(), "%v", report.Mismatch)
-	require.Len(t, trace.Events, report.Events)
+	accepted(t, trace)
 	return trace
 }
 
@@ -387,8 +382,7 @@ func TestManyGroupsAreCheckedEachForItself(t *testing.T) {
 		}))
 	}
 	trace := grouped(all...)
-	report := reportOf(t, trace)
-	require.True(t, report.Passed(), "%v", report.Mismatch)
+	report := accepted(t, trace)
 	require.Equal(t, 3, report.Groups)
 	require.Greater(t, report.Compared, report.Fields/2)
 
@@ -397,7 +391,5 @@ func TestManyGroupsAreCheckedEachForItself(t *testing.T) {
 		return e.Group == "b" && e.After.Equal(all[1].Events[places[len(places)/2]].After)
 	})
 	trace.Events[at].After.CommitMin += 3
-	report = reportOf(t, trace)
-	require.NotNil(t, report.Mismatch)
-	require.Equal(t, trace.Events[at].Line(), report.Mismatch.Line)
+	require.Equal(t, trace.Events[at].Line(), rejected(t, trace).Line)
 }

@@ -19,6 +19,23 @@ func reportOf(t *testing.T, trace *traces.Trace) conform.Report {
 	return report
 }
 
+// accepted requires that the checker explains each event of the trace.
+func accepted(t *testing.T, trace *traces.Trace, about ...any) conform.Report {
+	t.Helper()
+	report := reportOf(t, trace)
+	require.True(t, report.Passed(), "%v: %v %s", about, report.Mismatch, report.Undecided)
+	require.Len(t, trace.Events, report.Events, "%v", about)
+	return report
+}
+
+// rejected requires that the checker rejects an event of the trace.
+func rejected(t *testing.T, trace *traces.Trace, about ...any) *conform.Mismatch {
+	t.Helper()
+	mismatch := reportOf(t, trace).Mismatch
+	require.NotNil(t, mismatch, "%v", about)
+	return mismatch
+}
+
 func firstEvent(t *testing.T, trace *traces.Trace, action string) *traces.Event {
 	t.Helper()
 	at := first(trace, action)
@@ -46,8 +63,7 @@ func TestAnOpenFieldIsMaskedAndTheRestIsChecked(t *testing.T) {
 		for i := range trace.Events {
 			spoil(&trace.Events[i].After)
 		}
-		report := reportOf(t, trace)
-		require.True(t, report.Passed(), "%s: %v %s", field, report.Mismatch, report.Undecided)
+		accepted(t, trace, field)
 
 		e := firstEvent(t, trace, traces.ActionWalkExecute)
 		e.Args.Checksum = "another op"
@@ -93,8 +109,7 @@ func TestExplanationsThatDifferOnlyInTheirChecksumsAreBothKept(t *testing.T) {
 	last.Open = []string{"incarnation"}
 	for _, checksum := range []string{"a", "b"} {
 		last.After.HeadChecksum = checksum
-		report := reportOf(t, trace)
-		require.True(t, report.Passed(), "%s: %v %s", checksum, report.Mismatch, report.Undecided)
+		accepted(t, trace, checksum)
 	}
 	last.After.HeadChecksum = "c"
 	require.NotNil(t, reportOf(t, trace).Mismatch)

@@ -36,9 +36,7 @@ func TestEachRealisticBugApplies(t *testing.T) {
 	t.Parallel()
 	root, _ := tree(t)
 	for _, p := range append(patchesIn(t, "bugs"), patchesIn(t, "promises")...) {
-		_, err := p.Apply(func(file string) ([]byte, error) {
-			return os.ReadFile(filepath.Join(root, filepath.FromSlash(file)))
-		})
+		_, err := p.Apply(filesIn(root))
 		assert.NoError(t, err)
 	}
 }

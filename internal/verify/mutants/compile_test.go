@@ -6,7 +6,6 @@ import (
 	goparser "go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -27,9 +26,7 @@ func TestEachPatchCompiles(t *testing.T) {
 	root, patches := tree(t)
 	source := loadSource(t, root)
 	for _, p := range patches {
-		files, err := p.Apply(func(file string) ([]byte, error) {
-			return os.ReadFile(filepath.Join(root, file))
-		})
+		files, err := p.Apply(filesIn(root))
 		if err == nil {
 			err = source.check(files)
 		}

@@ -2,8 +2,8 @@ package mutants
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -21,6 +21,11 @@ func tree(t *testing.T) (string, []Patch) {
 	return root, patches
 }
 
+// filesIn reads the files of a tree, by their paths in a patch.
+func filesIn(root string) func(string) ([]byte, error) {
+	return os.DirFS(root).(fs.ReadFileFS).ReadFile
+}
+
 func runnerOf(t *testing.T, root string) *Runner {
 	t.Helper()
 	r, err := NewRunner(root)
@@ -34,9 +39,7 @@ func TestEachPatchApplies(t *testing.T) {
 	t.Parallel()
 	root, patches := tree(t)
 	for _, p := range patches {
-		files, err := p.Apply(func(file string) ([]byte, error) {
-			return os.ReadFile(filepath.Join(root, filepath.FromSlash(file)))
-		})
+		files, err := p.Apply(filesIn(root))
 		if assert.NoError(t, err) { // All that are stale are named at once.
 			require.NotEmpty(t, files)
 		}

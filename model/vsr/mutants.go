@@ -140,7 +140,12 @@ func ParseMutant(name string) (Mutant, error) {
 type Mutants uint32
 
 // MutantSet returns the set of the given mutants.
-func MutantSet(members ...Mutant) Mutants { return Mutants(scaffold.SetOf(members)) }
+func MutantSet(members ...Mutant) (set Mutants) {
+	for _, m := range members {
+		set |= 1 << m
+	}
+	return set
+}
 
 // AllMutants returns the set of every mutant of the spec.
 func AllMutants() Mutants {

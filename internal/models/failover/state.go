@@ -99,13 +99,8 @@ type Cluster struct {
 }
 
 // Where returns the replicas for which a condition holds.
-func (c *Cluster) Where(holds func(r uint8) bool) (replicas Set) {
-	for r := range uint8(c.N) {
-		if holds(r) {
-			replicas |= 1 << r
-		}
-	}
-	return replicas
+func (c *Cluster) Where(holds func(r uint8) bool) Set {
+	return scaffold.Where[Set](uint8(c.N), holds)
 }
 
 func (c *Cluster) replicationQuorum() int { return (c.N + 1) / 2 }

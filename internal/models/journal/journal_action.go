@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 
@@ -69,10 +68,7 @@ const (
 
 // String is the argument of Kill.
 func (l Left) String() string {
-	names := map[Left]string{
-		LeftNothing: "nothing", LeftTorn: "torn", LeftLegible: "legible",
-	}
-	return cmp.Or(names[l], "none")
+	return scaffold.Names[Left]{"", "nothing", "torn", "legible"}.Of(l)
 }
 
 // Fate is what power loss makes of an unsynced batch.
@@ -86,10 +82,7 @@ const (
 )
 
 // String is the fate as the module writes it.
-func (f Fate) String() string {
-	names := map[Fate]string{Kept: "kept", Lost: "lost", Torn: "torn"}
-	return cmp.Or(names[f], "none")
-}
+func (f Fate) String() string { return scaffold.Names[Fate]{"", "kept", "lost", "torn"}.Of(f) }
 
 // Action is one labelled step: an action with its parameters. Fields that an
 // action has no use for are zero, so that equal steps are equal values.

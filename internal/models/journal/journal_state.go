@@ -1,8 +1,6 @@
 package journal
 
 import (
-	"cmp"
-
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
@@ -19,10 +17,7 @@ const (
 
 // String is the status as the module writes it.
 func (s Status) String() string {
-	names := map[Status]string{
-		Running: "running", Down: "down", Refused: "refused",
-	}
-	return cmp.Or(names[s], "none")
+	return scaffold.Names[Status]{Running: "running", Down: "down", Refused: "refused"}.Of(s)
 }
 
 // RecordKind is the kind of a record in the WAL.

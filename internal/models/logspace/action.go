@@ -53,23 +53,20 @@ func (a Action) String() string {
 	return fmt.Sprintf("%s(%d)", a.Name(), a.Group)
 }
 
-// call returns the TLA+ text of the action.
-func (a Action) call() scaffold.ActionCall { return scaffold.Call(a.String()) }
-
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of LogSpace!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func ActionCalls(c Config) []scaffold.ActionCall {
-	m := newMachine(c)
+	scaffold.MustValidate(c)
 	var calls []scaffold.ActionCall
 	for _, kind := range ActionKinds() {
+		groups := scaffold.Range(1, c.Groups)
 		if kind == Refuse || kind == Boot {
-			calls = append(calls, Action{Kind: kind}.call())
-			continue
+			groups = []uint8{0}
 		}
-		for g := 1; g <= m.Groups; g++ {
-			calls = append(calls, Action{kind, uint8(g)}.call())
+		for _, g := range groups {
+			calls = append(calls, scaffold.Call(Action{kind, g}.String()))
 		}
 	}
 	return calls

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Record is an op of a group, or a state record, which has no op. Groups are from 1 on: the zero
@@ -17,13 +18,7 @@ type Record struct {
 type File [RoomMax]Record
 
 // count is how many records a file has.
-func (f *File) count() int {
-	n := 0
-	for n < RoomMax && f[n].Group > 0 {
-		n++
-	}
-	return n
-}
+func (f *File) count() int { return lists.Count(f[:], func(x Record) bool { return x.Group > 0 }) }
 
 // stateOf is LogSpace!State: a state record of a group.
 func stateOf(group uint8) Record { return Record{Group: group, IsState: true} }

@@ -1,6 +1,7 @@
 package memberlist
 
 import (
+	"fmt"
 	"math/bits"
 	"slices"
 
@@ -119,11 +120,8 @@ func (c Config) AppendKey(dst []byte, s State) []byte {
 }
 
 func (l List) canonical() string {
-	return string(scaffold.AppendRecord(nil, []scaffold.Field{
-		{Name: "members", Value: scaffold.Bits(l.Members)},
-		{Name: "old", Value: scaffold.Bits(l.Old)},
-		{Name: "voters", Value: scaffold.Bits(l.Voters)},
-	}))
+	return fmt.Sprintf(`["members":%s,"old":%s,"voters":%s]`,
+		scaffold.Bits(l.Members), scaffold.Bits(l.Old), scaffold.Bits(l.Voters))
 }
 
 // AppendCanonical appends a state as TLC prints it.

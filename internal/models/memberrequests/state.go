@@ -1,6 +1,7 @@
 package memberrequests
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
@@ -64,10 +65,7 @@ type State struct {
 }
 
 func (m Member) canonical() string {
-	return string(scaffold.AppendRecord(nil, []scaffold.Field{
-		{Name: "machine", Value: scaffold.Number(m.Machine)},
-		{Name: "since", Value: scaffold.Number(m.Since)},
-	}))
+	return fmt.Sprintf(`["machine":%d,"since":%d]`, m.Machine, m.Since)
 }
 
 func (c Command) canonical() string {

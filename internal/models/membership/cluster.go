@@ -2,9 +2,9 @@ package membership
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Rules are the constants, with the mutants as switches.
@@ -142,12 +142,9 @@ func (c *Cluster) Acknowledge(r uint8) {
 func (c *Cluster) vote(r uint8) {
 	n, v := &c.Node[r], &c.View[c.Node[r].View]
 	m := vote{r, n.LogView, n.Log, n.Held, n.Claimed, n.Trusted}
-	place, sent := slices.BinarySearchFunc(v.votes, m, func(a, b vote) int {
+	v.votes = lists.With(v.votes, m, func(a, b vote) int {
 		return bytes.Compare(a.appendKey(nil), b.appendKey(nil))
 	})
-	if !sent {
-		v.votes = slices.Insert(slices.Clip(v.votes), place, m)
-	}
 }
 
 // discardUnusable removes the votes and acknowledgements that Membership!Send does not keep.

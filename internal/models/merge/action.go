@@ -3,7 +3,6 @@ package merge
 import (
 	"math/bits"
 	"strconv"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
@@ -90,17 +89,6 @@ func (a Action) arguments() []string {
 // String returns the label: the action as the module calls it, without spaces.
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-var operatorText = strings.NewReplacer("{", "", "}", "", ",", "")
-
-// call returns the TLA+ text of the action.
-func (a Action) call() scaffold.ActionCall {
-	operator := a.Name()
-	for _, argument := range a.arguments() {
-		operator += "_" + operatorText.Replace(argument)
-	}
-	return scaffold.ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
-}
-
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of Merge!Next. Sets that the guards always refuse are left out.
 //
@@ -108,7 +96,7 @@ func (a Action) call() scaffold.ActionCall {
 func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
 	var calls []scaffold.ActionCall
-	add := func(a Action) { calls = append(calls, a.call()) }
+	add := func(a Action) { calls = append(calls, scaffold.Call(a.String())) }
 	for _, kind := range ActionKinds() {
 		if kind == SendDoViewChange {
 			for v := uint8(1); int(v) <= c.MaxView; v++ {

@@ -1,8 +1,6 @@
 package merge
 
 import (
-	"math/bits"
-
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
@@ -133,13 +131,7 @@ type OpSet uint8
 func (s *OpSet) add(op uint8) { *s |= 1 << (op - 1) }
 
 // Ops returns the members, ascending.
-func (s OpSet) Ops() []int {
-	var ops []int
-	for rest := s; rest != 0; rest &= rest - 1 {
-		ops = append(ops, bits.TrailingZeros8(uint8(rest))+1)
-	}
-	return ops
-}
+func (s OpSet) Ops() []int { return scaffold.Members(uint16(s) << 1) }
 
 // Decision is what a set of votes decides.
 type Decision struct {

@@ -132,7 +132,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	}
 	modeltest.AllTaken(t, taken, merge.ActionKinds())
 	assert.Contains(t, merge.ActionCalls(small), scaffold.ActionCall{
-		Operator: "MergeVotes_1_01", Call: "MergeVotes(1,{0,1})", Label: "MergeVotes(1,{0,1})",
+		Operator: "MergeVotes_1_0_1", Call: "MergeVotes(1,{0,1})", Label: "MergeVotes(1,{0,1})",
 	})
 }
 

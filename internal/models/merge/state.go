@@ -114,13 +114,7 @@ func (m *machine) initial() []State {
 func (m *machine) appendKey(dst []byte, s *State) []byte {
 	for r := range m.N {
 		x := &s.Replicas[r]
-		flags := byte(x.Status)
-		if x.Trusted {
-			flags |= 1 << 4
-		}
-		if x.Parked {
-			flags |= 1 << 5
-		}
+		flags := byte(x.Status) | scaffold.Flags(x.Trusted, x.Parked)<<4
 		dst = append(dst, flags, x.View<<4|x.LogView, x.Adopted<<4|x.Commit)
 		dst = appendLog(dst, &x.Log)
 		if x.Parked {
@@ -155,9 +149,6 @@ func appendLog(dst []byte, l *Log) []byte {
 }
 
 func appendVote(dst []byte, v *Vote) []byte {
-	flags := v.Replica << 4
-	if v.Trusted {
-		flags |= 1
-	}
+	flags := v.Replica<<4 | scaffold.Flags(v.Trusted)
 	return appendLog(append(dst, flags, v.LogView<<4|v.Commit), &v.Log)
 }

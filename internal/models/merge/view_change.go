@@ -33,13 +33,7 @@ func (v *Vote) compare(o *Vote) int {
 		order = cmp.Or(order, cmp.Compare(v.Log.Headers[i], o.Log.Headers[i]),
 			cmp.Compare(v.Log.Bodies[i], o.Log.Bodies[i]))
 	}
-	if order == 0 && v.Trusted != o.Trusted {
-		order = 1
-		if o.Trusted {
-			order = -1
-		}
-	}
-	return order
+	return cmp.Or(order, cmp.Compare(scaffold.Flags(v.Trusted), scaffold.Flags(o.Trusted)))
 }
 
 // add inserts a vote in its place, unless it is there.

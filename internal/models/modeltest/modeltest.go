@@ -69,13 +69,12 @@ func Caught[S any, A explore.Action](
 
 // Labels requires that no two calls share a label or an operator, and that each step of the model
 // has a call. It returns the number of steps by action name.
-func Labels[S any, A explore.Action, K ~scaffold.ActionCall](
-	t testing.TB, m explore.Model[S, A], calls []K,
+func Labels[S any, A explore.Action](
+	t testing.TB, m explore.Model[S, A], calls []scaffold.ActionCall,
 ) map[string]int {
 	t.Helper()
 	labels, operators, taken := map[string]bool{}, map[string]bool{}, map[string]int{}
-	for _, own := range calls {
-		call := scaffold.ActionCall(own)
+	for _, call := range calls {
 		if labels[call.Label] || operators[call.Operator] {
 			t.Fatalf("label %s or operator %s occurs twice", call.Label, call.Operator)
 		}

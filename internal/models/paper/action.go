@@ -85,8 +85,5 @@ func actions(c Config) []Action {
 
 // ActionCalls returns every action that the module can take under c.
 func ActionCalls(c Config) []scaffold.ActionCall {
-	return lists.Map(actions(c), func(a Action) scaffold.ActionCall {
-		operator := a.Name() + "_" + number(a.Replica) + "_" + number(a.Arg)
-		return scaffold.ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
-	})
+	return lists.Map(lists.Map(actions(c), Action.String), scaffold.Call)
 }

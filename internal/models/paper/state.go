@@ -3,12 +3,12 @@ package paper
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/models/canonical"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The statuses of a replica.
@@ -66,15 +66,11 @@ type message struct {
 type messages []message
 
 func (set messages) with(m message) messages {
-	i, found := slices.BinarySearchFunc(set, m, func(a, b message) int {
+	return lists.With(set, m, func(a, b message) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.view, b.view),
 			cmp.Compare(a.from, b.from), cmp.Compare(a.lastNormal, b.lastNormal),
 			cmp.Compare(a.log, b.log))
 	})
-	if found {
-		return set
-	}
-	return slices.Concat(set[:i], messages{m}, set[i:])
 }
 
 // of is Paper!Sent.

@@ -67,7 +67,7 @@ func (a Action) arguments() (canonical, tla, word []string) {
 		canonical, tla, word = append(canonical, c), append(tla, t), append(word, w)
 	}
 	members := func(set ReplicaSet) {
-		add(canonicalReplicas(set), canonicalReplicas(set), digits(set))
+		add(scaffold.Bits(set), scaffold.Bits(set), digits(set))
 	}
 	switch a.Kind {
 	case AppendPrepare:
@@ -105,7 +105,7 @@ func (a Action) keep() (canonical, tla, word string) {
 		}
 	}
 	return "[" + strings.Join(pairs, ",") + "]",
-		fmt.Sprintf("[r \\in %s |-> <<%s>>[r + 1]]", canonicalReplicas(a.Members),
+		fmt.Sprintf("[r \\in %s |-> <<%s>>[r + 1]]", scaffold.Bits(a.Members),
 			strings.Join(values, ", ")),
 		strings.Join(kept, "")
 }

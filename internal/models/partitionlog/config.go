@@ -1,11 +1,11 @@
 package partitionlog
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Bounds of [Config] that the compact state can hold.
@@ -94,22 +94,17 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	err := scaffold.First("PartitionLog",
+	known := lists.Filter([]Policy{Persisted, Replicated}, func(p Policy) bool {
+		return slices.Contains(c.Policies, p)
+	})
+	return scaffold.First("PartitionLog",
 		scaffold.In("N", c.N, 1, ReplicasMax),
 		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
 		scaffold.In("MaxCrash", c.MaxCrash, 0, CrashMax),
 		scaffold.Known(c.Bugs, Bugs()),
+		scaffold.Refuse(!slices.Equal(c.Policies, known), "Policies are %v, expected %s or %s or both, "+
+			"in this order", c.Policies, Persisted, Replicated),
 	)
-	if err != nil {
-		return err
-	}
-	for i, p := range c.Policies {
-		if p < Persisted || p > Replicated || i > 0 && p <= c.Policies[i-1] {
-			return fmt.Errorf("PartitionLog: Policies are %v, expected %s or %s or both, "+
-				"in this order", c.Policies, Persisted, Replicated)
-		}
-	}
-	return nil
 }
 
 // has reports whether a mutant is switched on.

@@ -28,7 +28,7 @@ func (c Config) typeOK(s *State) error {
 			s.Operations, s.Crashes, s.Excused, c.MaxOp, c.MaxCrash, s.Operations)
 	}
 	if strange := (s.Up | s.InDoubt) &^ c.all(); strange != 0 {
-		return fmt.Errorf("replicas %s of %d", canonicalReplicas(strange), c.N)
+		return fmt.Errorf("replicas %s of %d", scaffold.Bits(strange), c.N)
 	}
 	for _, g := range c.Policies {
 		if w := int(s.Primary[g-1]); w > c.N || w < c.N && !s.Up.has(w) {
@@ -47,7 +47,7 @@ func (c Config) typeOK(s *State) error {
 			return fmt.Errorf("r%d: published=%d written=%d log=%d, expected them in this order",
 				r, s.Published[r], s.Written[r], s.Log[r].Len)
 		}
-		if strange := (s.Log[r].all() | s.PrepareOKs[r]).minus(made); strange != 0 {
+		if strange := (s.Log[r].all() | s.PrepareOKs[r]) &^ made; strange != 0 {
 			return fmt.Errorf("r%d has %s, which no primary prepared",
 				r, scaffold.Bits(strange))
 		}

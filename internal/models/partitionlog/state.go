@@ -57,9 +57,6 @@ type PrepareSet uint16
 // has reports whether p is in the set.
 func (s PrepareSet) has(p uint8) bool { return s&(1<<p) != 0 }
 
-// minus returns what is in s and not in t.
-func (s PrepareSet) minus(t PrepareSet) PrepareSet { return s &^ t }
-
 // ReplicaSet is a set of replicas; bit r is replica r.
 type ReplicaSet uint8
 

@@ -14,7 +14,7 @@ func (c Config) appendCanonical(dst []byte, s *State) []byte {
 	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"crashes", number(s.Crashes)},
 		{"excused", number(s.Excused)},
-		{"in_doubt", canonicalReplicas(s.InDoubt)},
+		{"in_doubt", scaffold.Bits(s.InDoubt)},
 		{"log", scaffold.Function(0, s.Log[:c.N], canonicalLog)},
 		{"log_view", scaffold.Function(0, s.LogView[:c.N], c.perGroup)},
 		{"made", scaffold.Indexed(1, int(s.Operations), func(p int) string {
@@ -24,7 +24,7 @@ func (c Config) appendCanonical(dst []byte, s *State) []byte {
 		{"prepare_oks", scaffold.Function(0, s.PrepareOKs[:c.N], scaffold.Bits)},
 		{"primary", c.perGroup(s.Primary)},
 		{"published", scaffold.Function(0, s.Published[:c.N], number)},
-		{"up", canonicalReplicas(s.Up)},
+		{"up", scaffold.Bits(s.Up)},
 		{"written", scaffold.Function(0, s.Written[:c.N], number)},
 	})
 }
@@ -76,5 +76,3 @@ func (c Config) perGroup(values [policies]uint8) string {
 }
 
 func canonicalLog(l PrepareLog) string { return scaffold.Function(1, l.records(), scaffold.Number) }
-
-func canonicalReplicas(set ReplicaSet) string { return scaffold.Bits(uint16(set)) }

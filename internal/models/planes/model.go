@@ -64,19 +64,15 @@ func purgeComesFirst(s State) error {
 }
 
 // goals show that the invariants do not hold merely because nothing is acknowledged or committed.
-func (m *machine) goals() (goals []explore.Goal[State]) {
-	add := func(possible bool, name string, reached func(State) bool) {
-		if possible && m.MaxOp > 0 {
-			goals = append(goals, explore.Goal[State]{Name: name, Reached: reached})
-		}
-	}
-	add(true, "CommitsAfterPurge", func(s State) bool {
+func (m *machine) goals() []explore.Goal[State] {
+	var goals scaffold.Goals[State]
+	goals.Add(m.MaxOp > 0, "CommitsAfterPurge", func(s *State) bool {
 		return s.request.phase == done && s.request.due > 0
 	})
-	add(m.MaxView > 0, "AcknowledgedWithoutOldPrimary", func(s State) bool {
+	goals.Add(m.MaxOp > 0 && m.MaxView > 0, "AcknowledgedWithoutOldPrimary", func(s *State) bool {
 		return s.acknowledged > 0 && s.primary != 0 && s.told[0] == 0
 	})
-	add(m.Deletes, "DeletedWithoutPrimary", func(s State) bool {
+	goals.Add(m.MaxOp > 0 && m.Deletes, "DeletedWithoutPrimary", func(s *State) bool {
 		return s.deleted(s.acknowledged) && s.told[s.primary] == 0
 	})
 	return goals

@@ -3,7 +3,6 @@ package planes
 import (
 	"fmt"
 	"math/bits"
-	"strconv"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
@@ -47,10 +46,8 @@ func (s *State) appendKey(dst []byte) []byte {
 
 // variables returns the canonical text of each variable, sorted by name.
 func (m *machine) variables(s *State) []scaffold.Field {
-	number := func(n uint8) string { return strconv.Itoa(int(n)) }
-	perNode := func(of [nodesMax]uint8) string {
-		return scaffold.Indexed(0, m.N, func(n int) string { return number(of[n]) })
-	}
+	number := scaffold.Number[uint8]
+	perNode := func(of [nodesMax]uint8) string { return scaffold.Function(0, of[:m.N], number) }
 	r := s.request
 	return []scaffold.Field{
 		{Name: "acknowledged", Value: number(s.acknowledged)},

@@ -5,7 +5,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/canonical"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
-	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
@@ -68,9 +67,4 @@ func (s *State) dropped() (all []string) {
 		})
 	}
 	return all
-}
-
-func (p *Polled) offsets() []string {
-	got := func(offset uint8) bool { return p.Got&(1<<offset) != 0 }
-	return lists.Map(lists.Filter(scaffold.Range(0, OpMax), got), number)
 }

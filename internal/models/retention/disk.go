@@ -1,5 +1,7 @@
 package retention
 
+import "slices"
+
 // chunks appends Retention!Chunks: segments from an offset to another, all but the last of
 // them full.
 func (m *machine) chunks(s *State, from, to uint8) {
@@ -25,15 +27,8 @@ func (m *machine) write(s *State) {
 
 // trim is Retention!Above: the files below an offset go.
 func (s *State) trim(offset uint8) {
-	n := uint8(0)
-	for _, f := range s.Files[:s.FileCount] {
-		if f.Next > offset {
-			s.Files[n] = f
-			n++
-		}
-	}
-	clear(s.Files[n:])
-	s.FileCount = n
+	kept := slices.DeleteFunc(s.Files[:s.FileCount], func(f File) bool { return f.Next <= offset })
+	s.FileCount = uint8(len(kept))
 }
 
 // materialise is Retention!Materialise: what is in memory goes into files.

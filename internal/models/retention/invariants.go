@@ -193,7 +193,7 @@ func pollRight(s *State) error {
 	}
 	if p.Got != want {
 		return fmt.Errorf("a poll from %d returned offsets %v at op %d, expected %v", p.From,
-			p.offsets(), p.Op, (&Polled{Got: want}).offsets())
+			scaffold.Members(p.Got), p.Op, scaffold.Members(want))
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package retention
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -175,9 +176,7 @@ func (m *machine) appendKey(dst []byte, s *State) []byte {
 	}
 	dst = append(dst, s.Polled.Op, s.Polled.From, byte(s.Polled.Got), byte(s.Polled.Got>>8))
 	for _, set := range []uint64{s.Given, s.Dropped[0], s.Dropped[1]} {
-		for shift := 0; shift < 64; shift += 8 {
-			dst = append(dst, byte(set>>shift))
-		}
+		dst = binary.LittleEndian.AppendUint64(dst, set)
 	}
 	return dst
 }

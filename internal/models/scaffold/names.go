@@ -51,17 +51,3 @@ func Switches[S any, B ~string](bugs []B) S {
 	}
 	return switches
 }
-
-// Set is a set of an enum's members, which must be below 32.
-type Set[E ~uint8] uint32
-
-// SetOf returns the set of the members.
-func SetOf[E ~uint8](members []E) (set Set[E]) {
-	for _, e := range members {
-		set |= 1 << e
-	}
-	return set
-}
-
-// Has reports whether e is in the set.
-func (s Set[E]) Has(e E) bool { return s&(1<<e) != 0 }

@@ -33,7 +33,7 @@ func ForAllIn[N ~int | ~uint8 | ~uint32](first, last N, holds func(N) bool) bool
 }
 
 // Where is {i \in 0..n-1 : holds(i)}, as a bit mask.
-func Where[Set ~uint8, N ~int | ~uint8 | ~uint32](n N, holds func(N) bool) (set Set) {
+func Where[Set ~uint8 | ~uint16, N ~int | ~uint8 | ~uint32](n N, holds func(N) bool) (set Set) {
 	for i := N(0); i < n; i++ {
 		if holds(i) {
 			set |= 1 << i

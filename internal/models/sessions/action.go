@@ -99,17 +99,6 @@ func (a Action) arguments() []string {
 // TakeAnswer(1,0,1,RequestMessage(1,2,1,1)).
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-var operatorText = strings.NewReplacer("(", "_", ",", "_", ")", "", "Message", "")
-
-// call returns the TLA+ text of the action.
-func (a Action) call() scaffold.ActionCall {
-	operator := a.Name() + "_" // Not the name that the module itself defines.
-	if arguments := a.arguments(); arguments != nil {
-		operator += operatorText.Replace(strings.Join(arguments, "_"))
-	}
-	return scaffold.ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
-}
-
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of Sessions!Next.
 //
@@ -117,7 +106,7 @@ func (a Action) call() scaffold.ActionCall {
 func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
 	var calls []scaffold.ActionCall
-	add := func(a Action) { calls = append(calls, a.call()) }
+	add := func(a Action) { calls = append(calls, scaffold.Call(a.String())) }
 	none, clients, replicas := []uint8{0}, scaffold.Range(1, c.Clients), scaffold.Range(0, c.N-1)
 	each := func(kind ActionKind, clients, replicas, numbers []uint8) {
 		for _, client := range clients {

@@ -90,7 +90,7 @@ func (m *machine) answerRequest(t *Table, w *Row, k uint8, msg *Message) answer 
 	switch {
 	case !ok:
 		return answer{kind: gone, session: msg.Session, number: msg.Number}
-	case checksum(reply.Payload) == checksum(msg.Payload) || m.bug.ChecksumIgnored:
+	case Checksum(reply.Payload) == Checksum(msg.Payload) || m.bug.ChecksumIgnored:
 		return answer{
 			kind: replied, session: reply.Session, number: reply.Number,
 			payload: reply.Payload, op: reply.Op,
@@ -119,13 +119,13 @@ func (m *machine) fits(x *Client, a answer, number, payload uint8) bool {
 	switch a.kind {
 	case replied:
 		return a.number == number &&
-			(checksum(a.payload) == checksum(payload) || m.bug.ReplyWithoutChecksum) &&
+			(Checksum(a.payload) == Checksum(payload) || m.bug.ReplyWithoutChecksum) &&
 			(a.session >= x.Born || m.bug.ReplyMatchedByNumber)
 	case gone:
 		return a.number == number && a.session == x.Session
 	case refusal:
 		return a.number == number && a.session == x.Session &&
-			checksum(a.payload) == checksum(payload)
+			Checksum(a.payload) == Checksum(payload)
 	case silent, prepare, sessionGiven, over, taken:
 	}
 	return false

@@ -78,10 +78,7 @@ func (m *machine) settle(t *State, c uint8, a answer, refuse bool) {
 			t.Refused[c] |= 1 << payload
 		default: // Sent again, under the same number.
 			x.Number = max(x.Number, number)
-			t.Sent.add(m.id(Message{
-				Kind: RequestKind, Client: c + 1, Session: a.session,
-				Number: number, Payload: payload,
-			}))
+			t.Sent.add(m.id(request(c+1, a.session, number, payload)))
 		}
 	}
 }
@@ -146,10 +143,7 @@ func (m *machine) sendRequest(s *State, c uint8, yield func(Action, State)) {
 		return
 	}
 	x.Open[x.Payload-1] = x.Number
-	t.Sent.add(m.id(Message{
-		Kind: RequestKind, Client: c + 1, Session: x.Session,
-		Number: x.Number, Payload: x.Payload,
-	}))
+	t.Sent.add(m.id(request(c+1, x.Session, x.Number, x.Payload)))
 	yield(Action{Kind: SendRequest, Client: c + 1}, t)
 }
 
@@ -161,9 +155,7 @@ func (m *machine) foreignRequest(s *State, c uint8, yield func(Action, State)) {
 	}
 	for n := uint8(1); int(n) <= m.MaxRequest; n++ {
 		t := *s
-		t.Sent.add(m.id(Message{
-			Kind: RequestKind, Client: c + 1, Session: s.Client[c].Session, Number: n,
-		}))
+		t.Sent.add(m.id(request(c+1, s.Client[c].Session, n, 0)))
 		yield(Action{Kind: ForeignRequest, Client: c + 1, Number: n}, t)
 	}
 }

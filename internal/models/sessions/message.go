@@ -75,8 +75,8 @@ func (m Message) canonical() string {
 	panic(fmt.Sprintf("sessions: message of kind %d", m.Kind))
 }
 
-// checksum is Sessions!Checksum: it tells a second process's bytes from the client's.
-func checksum(payload uint8) uint8 { return min(payload, 1) }
+// Checksum is Sessions!Checksum: it tells a second process's bytes from the client's.
+func Checksum(payload uint8) uint8 { return min(payload, 1) }
 
 // messagesMax is the number of different messages that [MessageSet] has room for.
 const messagesMax = 128
@@ -125,10 +125,7 @@ func (c Config) messages() []Message {
 					if !c.Misuse && n > p {
 						continue
 					}
-					all = append(all, Message{
-						Kind: RequestKind, Client: client,
-						Session: uint8(session), Number: uint8(n), Payload: uint8(p),
-					})
+					all = append(all, request(client, uint8(session), uint8(n), uint8(p)))
 				}
 			}
 			if c.Logouts {

@@ -62,6 +62,3 @@ func (o Observer) Answer(s *State, r int, message Message) Answer {
 		Number: a.number, Payload: a.payload, Op: a.op,
 	}
 }
-
-// Checksum is Sessions!Checksum: it tells a second process's payload from the client's.
-func Checksum(payload uint8) uint8 { return checksum(payload) }

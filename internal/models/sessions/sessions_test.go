@@ -189,10 +189,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 func TestGapsWithGoneAsSuccessLie(t *testing.T) {
 	t.Parallel()
 	m := sessions.Model(at("window", "gaps_allowed", "gone_is_success"))
-	m.Always = modeltest.Pick(t, m, "PositiveExecuted")
-	v := modeltest.Check(t, m).Violation
-	require.NotNil(t, v)
-	assert.Len(t, v.Path, 10)
+	modeltest.Caught(t, m, "PositiveExecuted", 10)
 }
 
 // What Apache Iggy's clients do without: a number in Register, and requests without gaps.
@@ -217,11 +214,7 @@ func TestUpstreamsShapeHasAWeakerGuarantee(t *testing.T) {
 			t.Parallel()
 			c := at("upstream")
 			tc.change(&c)
-			m := sessions.Model(c)
-			m.Always = modeltest.Pick(t, m, tc.property)
-			v := modeltest.Check(t, m).Violation
-			require.NotNil(t, v)
-			assert.Len(t, v.Path, tc.states)
+			modeltest.Caught(t, sessions.Model(c), tc.property, tc.states)
 		})
 	}
 }
@@ -276,7 +269,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		})
 	}
 	assert.Contains(t, sessions.ActionCalls(small), scaffold.ActionCall{
-		Operator: "TakeAnswer_1_0_1_Request_1_2_1_1",
+		Operator: "TakeAnswer_1_0_1_RequestMessage_1_2_1_1",
 		Call:     "TakeAnswer(1,0,1,RequestMessage(1,2,1,1))",
 		Label:    "TakeAnswer(1,0,1,RequestMessage(1,2,1,1))",
 	})
@@ -293,9 +286,7 @@ func TestEveryActionIsTaken(t *testing.T) {
 			taken[name] += n
 		}
 	}
-	for _, kind := range sessions.ActionKinds() {
-		assert.Positive(t, taken[kind.String()], kind)
-	}
+	modeltest.AllTaken(t, taken, sessions.ActionKinds())
 }
 
 func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {

@@ -47,11 +47,11 @@ func TestASumNamesItsFirstFailure(t *testing.T) {
 	one := runner.Figures{runner.FigureTraces: 1}
 	c := summed(
 		runner.Check{Name: "a", Status: runner.Undecided, Reproduce: "run a", Figures: one},
-		runner.Check{Name: "b", Status: runner.Failed, Reason: "stalls", Reproduce: "run b"},
+		runner.Check{Name: "b", Status: runner.Failed, Reason: "hangs", Reproduce: "run b", Figures: one},
 		runner.Check{Name: "c", Status: runner.Passed, Reproduce: "run c", Figures: one},
 	)
 	assert.Equal(t, runner.Failed, c.Status)
-	assert.Equal(t, "1 of 3 scenarios failed; b: stalls", c.Reason)
-	assert.InDelta(t, 2, c.Figures[runner.FigureTraces], 0)
+	assert.Equal(t, "1 of 3 scenarios failed; b: hangs", c.Reason)
+	assert.InDelta(t, 3, c.Figures[runner.FigureTraces], 0)
 	assert.Equal(t, "run b", c.Reproduce)
 }

@@ -11,9 +11,9 @@ import (
 // operation to the first, so that orders share their prefixes. The search gives Porcupine a model
 // whose state is an order (searcher.model).
 //
-// An operation is answered if it has returned, and open if it is pending. A mutator is an operation
-// that can change the object. An answer (a result) shows a value if it proves that the object held
-// that value, as a read of 3 does, or a successful compare and set that expects 3.
+// An operation is answered if it has returned, and open otherwise. A CAS is a compare-and-set. A
+// mutator is an operation that can change the object. An answer (a result) shows a value if it
+// proves that the object held that value, as a read of 3 does, or a successful CAS that expects 3.
 //
 // The search does not try every order. It prunes orders that cannot be completed, and tries only
 // one of each group of equivalent orders, by these rules:
@@ -23,21 +23,19 @@ import (
 // value and is not yet in the order. The search does not overwrite the value while it owes answers,
 // because they could never be placed afterwards.
 //
-// Idle compare and sets. An open compare and set is idle if it does not find its expected value. It
-// has no effect, so it can be moved to the very end, after all answered operations. If the object
-// can hold the expected value only once, the search places an idle compare and set only there. If
-// the object can hold that value several times, the search may also place it earlier, which is
-// faster.
+// Idle CAS operations. An open CAS is idle if it does not find its expected value. It has no
+// effect, so it can be moved to the very end, after all answered operations. If the object can hold
+// the expected value only once, the search places an idle CAS only there. If the object can hold
+// that value several times, the search may also place it earlier, which is faster.
 //
-// Spoilers. A spoiler is an open mutator whose value no answer shows and no open compare and set
-// expects. Its only use is to explain why a compare and set failed. Between a spoiler and the next
-// write, an order can have only failed compare and sets. Let u be the value before the spoiler. If
-// none of those compare and sets expects u, the spoiler can be moved to the very end: they also
-// fail on u, and the next write is unconditional. Otherwise the spoiler can be moved to just before
-// the first one that expects u, because the earlier ones also fail on u. So the search places a
-// spoiler only at the end, or just before a failed compare and set that expects the replaced value.
-// Spoiler writes whose values no failed compare and set expects are interchangeable, so the search
-// takes them in the order of their calls.
+// Spoilers. A spoiler is an open mutator whose value no answer shows and no open CAS expects. Its
+// only use is to explain why a CAS failed. Between a spoiler and the next write, an order can have
+// only failed CAS operations. Let u be the value before the spoiler. If none of those CAS
+// operations expects u, the spoiler can be moved to the very end: they also fail on u, and the next
+// write is unconditional. Otherwise the spoiler can be moved to just before the first one that
+// expects u, because the earlier ones also fail on u. So the search places a spoiler only at the
+// end, or just before a failed CAS that expects the replaced value. Spoiler writes whose values no
+// failed CAS expects are interchangeable, so the search takes them in the order of their calls.
 //
 // Reads. Suppose that an operation which never changes the state is possible next. Any valid
 // continuation stays valid if that operation is moved to its front. So the search tries no other
@@ -58,18 +56,18 @@ type order struct {
 	// owed counts the answers that show the object's current value, and are not yet in the order. It
 	// is 0 if that value may be written again.
 	owed int32
-	// turns counts the interchangeable spoilers in the order (move.inTurn).
-	turns int32
-	// spoiler is set if the order ends with a spoiler, and spoiled is the value that the spoiler has
-	// replaced. The next operation must be a failed compare and set that expects that value.
-	spoiled Value
-	spoiler bool
+	// nextRank counts the interchangeable spoilers in the order. It is the move.rank of the next one.
+	nextRank int32
+	// spoiler is set if the order ends with a spoiler, and replaced is the value that the spoiler has
+	// replaced. The next operation must be a failed CAS that expects that value.
+	replaced Value
+	spoiler  bool
 	// settled is set once the search has extended the order with a read. By the rule for reads, it
 	// then tries no other extension.
 	settled bool
-	// If the model is a plain state machine (machine.go), the rules for owed answers, idle compare and
-	// sets and spoilers do not apply. state then replaces holds, and pending lists the open operations
-	// that have taken effect.
+	// If the model is a plain state machine (machine.go), the rules for owed answers, idle CAS
+	// operations and spoilers do not apply. state then replaces holds, and pending lists the open
+	// operations that have taken effect.
 	state   any
 	pending *pendingList
 }
@@ -77,11 +75,11 @@ type order struct {
 // equal reports whether two orders of the same operations can be continued in the same ways. It
 // need not compare owed, which follows from the operations and from holds.
 func (o *order) equal(other *order) bool {
-	return o.holds == other.holds && o.spoiler == other.spoiler && o.spoiled == other.spoiled
+	return o.holds == other.holds && o.spoiler == other.spoiler && o.replaced == other.replaced
 }
 
-// effective returns the order from its beginning. It leaves out the pending operations at the
-// end, which need not have happened.
+// effective returns the order from its beginning. It leaves out the open operations at the end,
+// which need not have happened.
 func (o *order) effective() []*Operation {
 	for o.last != nil && o.last.Open {
 		o = o.before
@@ -93,7 +91,7 @@ func (o *order) effective() []*Operation {
 	return result
 }
 
-// firstOmitted returns the first of the pending operations at the end of an order, or nil.
+// firstOmitted returns the first of the open operations at the end of an order, or nil.
 func (o *order) firstOmitted() (first *Operation) {
 	for ; o.last != nil && o.last.Open; o = o.before {
 		first = o.last
@@ -131,26 +129,26 @@ func (o *order) stuck(candidates []candidate) []int64 {
 // move is an operation with the facts that the pruning rules need, computed before the search.
 type move struct {
 	operation *Operation
-	// mutates is set if the operation can change the object. The flag pays is set if its answer shows
-	// a value that the object holds only once, so that placing it lowers order.owed.
-	mutates, pays bool
+	// mutates is set if the operation can change the object. isOwed is set if its answer shows a value
+	// that the object holds only once, so that placing it lowers order.owed.
+	mutates, isOwed bool
 	// reads is set if the operation leaves every state as it is.
 	reads bool
-	// leaves is the value of order.owed after this operation has written: the number of answers that
-	// show its value, or 0 if the object can hold that value more than once.
-	leaves int32
-	// spoils is set for a spoiler (see order), and inTurn for an interchangeable spoiler. turn is its
-	// position among the interchangeable ones.
-	spoils, inTurn bool
-	turn           int32
-	// atEnd is set for an open compare and set that, if it is idle, may be placed only after all
-	// answered operations.
+	// owedAfter is the value of order.owed after this operation has written: the number of answers
+	// that show its value, or 0 if the object can hold that value more than once.
+	owedAfter int32
+	// isSpoiler and interchangeable are explained at order, under "Spoilers". rank is the position
+	// among the interchangeable spoilers.
+	isSpoiler, interchangeable bool
+	rank                       int32
+	// atEnd is set for an open CAS that, if it is idle, may be placed only after all answered
+	// operations.
 	atEnd bool
 	// answered counts the answered operations of the partition.
 	answered int32
-	// optional is set for a pending operation of a machine that need not take effect.
+	// optional is set for an open operation of a machine that need not take effect.
 	optional bool
-	// twin is set only for a pending operation of a machine (machine.go). It is the previous pending
+	// twin is set only for an open operation of a machine (machine.go). It is the previous open
 	// operation with the same kind and input, which the search must place first.
 	twin *Operation
 	// after lists the operations of the same client that must go first although their times overlap.
@@ -161,8 +159,8 @@ type move struct {
 type survey struct {
 	writers  writers
 	answers  map[Value]int32 // How many answers show it.
-	expected map[Value]bool  // Open compare and sets expect it.
-	refused  map[Value]bool  // Failed compare and sets expect it.
+	expected map[Value]bool  // Open CAS operations expect it.
+	refused  map[Value]bool  // Failed CAS operations expect it.
 	answered int32           // Answered operations.
 }
 
@@ -203,17 +201,17 @@ func (s *survey) owed(v Value) int32 {
 func (s *survey) move(o *Operation) move {
 	m := move{operation: o, answered: s.answered}
 	if v, shows := shownBy(o); shows {
-		m.pays = s.writers.once(v)
+		m.isOwed = s.writers.once(v)
 	}
 	var v Value
 	v, m.mutates = writtenBy(o)
 	if m.mutates {
-		m.leaves = s.owed(v)
+		m.owedAfter = s.owed(v)
 	}
 	m.reads = !m.mutates && o.Kind != Lookup && o.Kind != NameOf // These may record a name's id.
 	writesRegister := o.Kind == Write || o.Kind == CAS
-	m.spoils = writesRegister && o.Open && s.answers[v] == 0 && !s.expected[v]
-	m.inTurn = m.spoils && o.Kind == Write && !s.refused[v]
+	m.isSpoiler = writesRegister && o.Open && s.answers[v] == 0 && !s.expected[v]
+	m.interchangeable = m.isSpoiler && o.Kind == Write && !s.refused[v]
 	m.atEnd = o.Open && o.Kind == CAS && s.writers.once(o.Input.From)
 	return m
 }
@@ -225,21 +223,21 @@ func moves(spec *specification, candidates []candidate) ([]move, *order) {
 	}
 	s := surveyOf(spec, candidates)
 	result := make([]move, len(candidates))
-	var inTurn []*move
+	var interchangeable []*move
 	for i, c := range candidates {
 		result[i] = s.move(c.operation)
 		result[i].after = after[c.operation]
 		// A spoiler that must wait for its client's previous operation is not interchangeable.
-		result[i].inTurn = result[i].inTurn && result[i].after == nil
-		if result[i].inTurn {
-			inTurn = append(inTurn, &result[i])
+		result[i].interchangeable = result[i].interchangeable && result[i].after == nil
+		if result[i].interchangeable {
+			interchangeable = append(interchangeable, &result[i])
 		}
 	}
-	slices.SortStableFunc(inTurn, func(a, b *move) int {
+	slices.SortStableFunc(interchangeable, func(a, b *move) int {
 		return cmp.Compare(a.operation.Call, b.operation.Call)
 	})
-	for turn, m := range inTurn {
-		m.turn = int32(turn)
+	for rank, m := range interchangeable {
+		m.rank = int32(rank)
 	}
 	return result, &order{holds: spec.initial, owed: s.owed(spec.initial)}
 }
@@ -254,32 +252,32 @@ func (o *order) extend(spec *specification, m *move) (order, bool) {
 		return spec.machine.extend(o, m)
 	}
 	possible, holds := spec.step(o.holds, m.operation)
-	if !possible || o.spoiler && !failedExpecting(m.operation, o.spoiled) {
+	if !possible || o.spoiler && !failedExpecting(m.operation, o.replaced) {
 		return order{}, false
 	}
 	next := order{
 		holds: holds, last: m.operation, before: o, length: o.length + 1,
-		answered: o.answered, owed: o.owed, turns: o.turns,
+		answered: o.answered, owed: o.owed, nextRank: o.nextRank,
 	}
 	if !m.operation.Open {
 		next.answered++
 	}
-	if m.pays {
+	if m.isOwed {
 		next.owed--
 	}
 	onlyOpenLeft := o.answered == m.answered
 	if replaces := m.mutates && takesEffect(m.operation, o.holds); !replaces {
 		return next, !m.atEnd || onlyOpenLeft
 	}
-	if next.owed > 0 || m.inTurn && m.turn != o.turns {
+	if next.owed > 0 || m.interchangeable && m.rank != o.nextRank {
 		return order{}, false
 	}
-	next.owed = m.leaves
-	if m.inTurn {
-		next.turns++
+	next.owed = m.owedAfter
+	if m.interchangeable {
+		next.nextRank++
 	}
-	if m.spoils && !onlyOpenLeft {
-		next.spoiler, next.spoiled = true, o.holds
+	if m.isSpoiler && !onlyOpenLeft {
+		next.spoiler, next.replaced = true, o.holds
 	}
 	return next, true
 }

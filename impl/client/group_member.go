@@ -155,7 +155,7 @@ func (g *GroupConsumer) loseAll() {
 			_ = p.leaveOldCluster(true) // With true, it only calls OnError.
 		}
 		if p.attached {
-			g.formerly[p.of.ID] = p.of.incarnation
+			g.lostIncarnations[p.of.ID] = p.of.incarnation
 		}
 		g.giveUp(p)
 	}
@@ -164,13 +164,13 @@ func (g *GroupConsumer) loseAll() {
 
 // noteReplacement reports a partition that was replaced while the consumer joined again.
 func (g *GroupConsumer) noteReplacement(p *ownPartition) {
-	former, known := g.formerly[p.of.ID]
+	former, known := g.lostIncarnations[p.of.ID]
 	if !known || !p.attached {
 		return
 	}
-	delete(g.formerly, p.of.ID)
+	delete(g.lostIncarnations, p.of.ID)
 	if former != p.of.incarnation {
-		g.report(replacedError{p.of.ID, StatusError(protocol.StatusPartitionReplaced)})
+		g.queueNotice(replacedError{p.of.ID, StatusError(protocol.StatusPartitionReplaced)})
 	}
 }
 
@@ -231,7 +231,7 @@ func (g *GroupConsumer) newPartition(id uint32) *ownPartition {
 	})
 	consumer.of.member, consumer.of.groupID = g.member, g.groupID
 	if g.options.OnError != nil {
-		consumer.OnError(func(notice error) { g.report(fmt.Errorf("partition %d: %w", id, notice)) })
+		consumer.OnError(func(notice error) { g.queueNotice(fmt.Errorf("partition %d: %w", id, notice)) })
 	}
 	return &ownPartition{Consumer: consumer}
 }

@@ -38,11 +38,11 @@ import (
 // it has all commands up to the checkpoint. If it lacks some, as after its files were lost,
 // [Applier.Load] restores it or fails.
 
-// runRequestsMax and runBytesMax bound the commands in a run: the consecutive ops that one call of
+// runCommandsMax and runBytesMax bound the commands in a run: the consecutive ops that one call of
 // [Applier.Run] applies. No caller gets its result, and no read can start, before the whole run is
-// applied. So a slow machine gets shorter runs (pace.go). A single op can have up to runRequestsMax
-// requests.
-const runRequestsMax, runBytesMax = 256, CommandBytesMax
+// applied. So a slow machine gets shorter runs (pace.go). A single op can have up to runCommandsMax
+// commands.
+const runCommandsMax, runBytesMax = 256, CommandBytesMax
 
 // sessionsConfig returns the configuration of every node's client table. Snapshots store it.
 func sessionsConfig() clienttable.Config {
@@ -77,12 +77,12 @@ type Applier struct {
 	files statefile.Store
 	// alive is cancelled when the applier must begin no further write to the disk.
 	alive context.Context
-	// retries is an optional callback for a failed snapshot. It pauses, and reports whether to try
+	// retryAfter is an optional callback for a failed snapshot. It pauses, and reports whether to try
 	// again.
-	retries func(error) bool
-	// compares is an optional callback that submits a digest of the state for comparison with the
+	retryAfter func(error) bool
+	// compareDigest is an optional callback that submits a digest of the state for comparison with the
 	// peers' digests.
-	compares func(digest)
+	compareDigest func(digest)
 
 	// table is the client table that drops retried requests, and passes the other commands to
 	// collector. It stores no results. The replica's host stores those in a second client table, which
@@ -271,18 +271,18 @@ func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
 	return a.acceptRestored(m)
 }
 
-// request is a command with the caller that waits for its result.
+// request is one command, with the identity of the client request that has carried it.
 type request struct {
 	Command
 	// client is the session that has sent the command.
 	client wire.ClientID
-	// number is the request's number in that session.
+	// number is that client request's number in that session.
 	number wire.RequestNumber
-	// place is the command's position, from 0, in a shared request: one request that carries several
+	// place is the command's position, from 0, in a client request that carries several
 	// commands (combine.go).
 	place int
-	// shared is the number of commands in that request, or 0 if the command has a request of its own.
-	shared int
+	// commandCount is the number of commands in such a request, or 0 if the command came alone.
+	commandCount int
 }
 
 // collector is the state machine behind the applier's client table. It only lists the commands that
@@ -308,11 +308,11 @@ func (c *collector) Execute(p *wire.Prepare) []byte {
 			c.firstState = p.Body
 		}
 	case operationApplyMany:
-		rest, shared := p.Body, countParts(p.Body)
-		for place := range shared {
+		rest, count := p.Body, countParts(p.Body)
+		for place := range count {
 			var command []byte
 			command, rest = cutPart(rest)
-			c.add(h, command, place, shared)
+			c.add(h, command, place, count)
 		}
 	}
 	return nil
@@ -323,7 +323,7 @@ func (c *collector) Execute(p *wire.Prepare) []byte {
 // The index is the op, followed by indexBits bits that count the commands within it. The three
 // commands of op 2 thus have 131072, 131073 and 131074. A run never ends within an op, so each node
 // and each replay computes the same indexes.
-func (c *collector) add(h *wire.PrepareHeader, command []byte, place, shared int) {
+func (c *collector) add(h *wire.PrepareHeader, command []byte, place, count int) {
 	index := uint64(h.Op) << indexBits
 	if n := len(c.requests); n > 0 {
 		index = max(index, c.requests[n-1].Index+1)
@@ -333,7 +333,7 @@ func (c *collector) add(h *wire.PrepareHeader, command []byte, place, shared int
 			Data: bytes.Clone(command), Op: uint64(h.Op), Index: index,
 			Time: time.UnixMicro(int64(h.Timestamp)).UTC(),
 		},
-		client: h.Client, number: h.Request, place: place, shared: shared,
+		client: h.Client, number: h.Request, place: place, commandCount: count,
 	})
 }
 
@@ -364,6 +364,7 @@ func (a *Applier) Replay(ops []*wire.Prepare) error {
 
 // Run applies a prefix of ops, at least one op, and returns its length in taken. The ops must
 // follow [Applier.Last]. Run stops at an op after which a snapshot is due, and then sets due.
+// spacing is the distance between two snapshots (schedule.go).
 //
 // A run has two phases. First all its ops pass through the client table, which yields the list of
 // commands. The machine then gets the commands that it lacks, in batches. Indexes rise, so the

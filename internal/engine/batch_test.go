@@ -43,12 +43,12 @@ func (s *timedStore) applyOps(t *testing.T, ops int) []int {
 	}
 	s.batches = nil
 	for range ops {
-		requests, answered := make([]request, runRequestsMax), 0
+		requests, answered := make([]request, runCommandsMax), 0
 		for i := range requests {
 			requests[i].Index = s.index + uint64(i) + 1
 		}
 		require.NoError(t, s.applier.apply(requests, func(*request, []byte, bool) { answered++ }))
-		require.Equal(t, runRequestsMax, answered)
+		require.Equal(t, runCommandsMax, answered)
 	}
 	return s.batches
 }
@@ -59,7 +59,7 @@ func TestBatchesAreSizedByTime(t *testing.T) {
 	assert.Equal(t, 25, slices.Max(s.applyOps(t, 2)))
 
 	s.perCall, s.perCommand = 100*time.Millisecond, time.Microsecond
-	assert.Equal(t, runRequestsMax, slices.Max(s.applyOps(t, 3)), "a slow sync keeps batches large")
+	assert.Equal(t, runCommandsMax, slices.Max(s.applyOps(t, 3)), "a slow sync keeps batches large")
 
 	s.perCommand = 100 * time.Millisecond
 	assert.Less(t, slices.Max(s.applyOps(t, 2)[1:]), 5, "one batch shows that commands are slower")

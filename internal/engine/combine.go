@@ -22,7 +22,7 @@ import (
 const (
 	// sharedCommandsMax bounds the commands of a request, so that indexBits bits can number all
 	// commands of an op.
-	sharedCommandsMax = 1 << indexBits / runRequestsMax
+	sharedCommandsMax = 1 << indexBits / runCommandsMax
 	// sharedBytesMax is the size up to which a command may share a request. For a larger command, the
 	// overhead of its own request is small in comparison.
 	sharedBytesMax = 16 << 10

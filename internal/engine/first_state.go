@@ -169,7 +169,7 @@ func (a *Applier) giveUpOwnState() error {
 		return nil
 	}
 	err = a.setAside()
-	for err != nil && a.retries != nil && a.retries(err) {
+	for err != nil && a.retryAfter != nil && a.retryAfter(err) {
 		err = a.setAside()
 	}
 	return err
@@ -264,8 +264,9 @@ func (a *Applier) beginCommands(op wire.Op) error {
 	// Compare digests now. A database that was installed late on only one node would otherwise be
 	// noticed only at a checkpoint.
 	own := a.origin.own
-	if own.Basis == statefile.BasisDigest && a.machine.Durable() && a.index == 0 && a.compares != nil {
-		a.compares(digest{op - 1, own.Sum})
+	if own.Basis == statefile.BasisDigest && a.machine.Durable() && a.index == 0 &&
+		a.compareDigest != nil {
+		a.compareDigest(digest{op - 1, own.Sum})
 	}
 	a.origin.image = nil
 	if !a.origin.cluster.Known() {

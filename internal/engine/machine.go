@@ -21,7 +21,7 @@ type Command = struct {
 type Traits = struct{ IsolatedReads, OwnsResources bool }
 
 // indexBits is the number of low bits in a command's index that number the commands within one op.
-// The higher bits are the op. An op has at most runRequestsMax requests, each with at most
+// The higher bits are the op. An op has at most runCommandsMax requests, each with at most
 // sharedCommandsMax commands.
 const indexBits = 16
 

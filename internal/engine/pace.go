@@ -86,7 +86,7 @@ func (p *pace) amortized() (commands int64) {
 // limit returns the number of commands for the next call of the machine, at least one.
 func (p *pace) limit() int {
 	if p.now == nil {
-		return runRequestsMax
+		return runCommandsMax
 	}
 	last := p.recent[0]
 	// If the last batch was slow enough to shrink the limits, the fixed cost may have risen. Only a
@@ -95,7 +95,7 @@ func (p *pace) limit() int {
 	if last.took > batchTime/flightBatches && !p.isFixedCost(last) && p.sinceSingle >= paceBatches {
 		return 1
 	}
-	return int(min(max(last.fitting(), 2*p.amortized(), 1), runRequestsMax))
+	return int(min(max(last.fitting(), 2*p.amortized(), 1), runCommandsMax))
 }
 
 // inFlight returns how many commands a node may have in flight. The limit is one more than

@@ -43,9 +43,9 @@ func readResult(stored []byte) (result []byte, follows bool) {
 	return bytes.Clone(stored[1:]), true
 }
 
-// awaitApplied waits until this node's state machine has reached an op. Its result is never nil,
-// and does not mean a failure. It is the cause that the caller should report if it then finds no
-// result for its command.
+// awaitApplied waits until this node's state machine has reached an op. The returned error is never
+// nil, and does not mean a failure. It is the cause that the caller should report if it then finds
+// no result for its command.
 func (e *Engine) awaitApplied(ctx context.Context, op wire.Op) (cause error) {
 	if !e.state.await(ctx, op) {
 		return ctx.Err()

@@ -178,8 +178,8 @@ func (s *state) tolerate(err error) error {
 // The host retries only the snapshots that it has asked for.
 const snapshotPause = time.Second
 
-// retries implements Applier.retries: it pauses after a failed snapshot, and reports whether to try
-// again.
+// retries implements Applier.retryAfter: it pauses after a failed snapshot, and reports whether to
+// try again.
 func (s *state) retries(err error) bool {
 	e := s.engine
 	if panicked(err) != nil || s.tolerate(err) != nil {

@@ -37,13 +37,13 @@ func FaultMatrix(stride int) runner.Section {
 	}
 	var section runner.Section
 	parts := slices.Concat(
-		waltest.Subjects(faultmatrix.AsItIs),
-		superblocktest.Subjects(faultmatrix.AsItIs),
+		waltest.Subjects(faultmatrix.Unwrapped),
+		superblocktest.Subjects(faultmatrix.Unwrapped),
 	)
 	for _, subject := range parts {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, min(stride, 3)))
 	}
-	for _, subject := range checkpointtest.Subjects(faultmatrix.AsItIs) {
+	for _, subject := range checkpointtest.Subjects(faultmatrix.Unwrapped) {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, stride))
 	}
 	section.Finish = func(_ context.Context, checks []runner.Check) []runner.Check {
@@ -75,9 +75,9 @@ func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) runner.Job 
 			r := faultmatrix.Run(subject, seeds, stride)
 			c.Figures[FigureCases] = float64(r.Cases)
 			switch {
-			case len(r.Wrong) > 0:
+			case len(r.Failures) > 0:
 				c.Fail("%d of %d cases failed; the first is %s: %v",
-					len(r.Wrong), r.Cases, r.Wrong[0].Case, r.Wrong[0].Err)
+					len(r.Failures), r.Cases, r.Failures[0].Case, r.Failures[0].Err)
 			case r.Cases == 0:
 				c.Fail("no cases, expected some: no fault was injected")
 			default:

@@ -232,7 +232,7 @@ func crashSubject(
 
 // checkCrash boots again, and once more after a power loss that takes whatever it may.
 func (h *host) checkCrash(raw *memdisk.Disk, acted error) error {
-	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
+	if acted != nil && !errors.Is(acted, faultmatrix.ErrInjected) {
 		return fmt.Errorf("the act met another error: %w", acted)
 	}
 	again, err := bootHost(raw, h.executed, h.released)
@@ -286,8 +286,8 @@ func TestFaultMatrix(t *testing.T) {
 	for name, act := range crashActs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := faultmatrix.Run(crashSubject(name, act, faultmatrix.AsItIs), seeds, stride)
-			for _, wrong := range r.Wrong[:min(5, len(r.Wrong))] {
+			r := faultmatrix.Run(crashSubject(name, act, faultmatrix.Unwrapped), seeds, stride)
+			for _, wrong := range r.Failures[:min(5, len(r.Failures))] {
 				t.Errorf("%s: %v", wrong.Case, wrong.Err)
 			}
 			require.Greater(t, r.Cases, 10)
@@ -302,9 +302,9 @@ func TestTheMatrixNotices(t *testing.T) {
 	for name, act := range wrongActs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := faultmatrix.Run(crashSubject(name, act, faultmatrix.AsItIs), 1, 6)
-			assert.NotEmpty(t, r.Wrong)
-			t.Logf("%d of %d cases notice", len(r.Wrong), r.Cases)
+			r := faultmatrix.Run(crashSubject(name, act, faultmatrix.Unwrapped), 1, 6)
+			assert.NotEmpty(t, r.Failures)
+			t.Logf("%d of %d cases notice", len(r.Failures), r.Cases)
 		})
 	}
 	for name, broken := range map[string]faultmatrix.Forgetful{
@@ -320,8 +320,8 @@ func TestTheMatrixNotices(t *testing.T) {
 					return f
 				})
 			r := faultmatrix.Run(subject, 1, 8)
-			assert.NotEmpty(t, r.Wrong)
-			t.Logf("%d of %d cases notice", len(r.Wrong), r.Cases)
+			assert.NotEmpty(t, r.Failures)
+			t.Logf("%d of %d cases notice", len(r.Failures), r.Cases)
 		})
 	}
 }

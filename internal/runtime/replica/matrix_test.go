@@ -152,7 +152,7 @@ func TestTheMatrixOfAHostLosesNothing(t *testing.T) {
 					}, nil
 				},
 			}, 1, 1)
-			assert.Empty(t, result.Wrong)
+			assert.Empty(t, result.Failures)
 			assert.Greater(t, result.Cases, 300)
 			t.Attr("fault_cases", strconv.Itoa(result.Cases))
 		})

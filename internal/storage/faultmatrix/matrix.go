@@ -8,8 +8,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
-// ErrStruck is the error of an operation into which the matrix has injected a fault.
-var ErrStruck = errors.New("fault injected by the fault matrix")
+// ErrInjected is the error of an operation into which the matrix has injected a fault.
+var ErrInjected = errors.New("fault injected by the fault matrix")
 
 // Trial is one run of the action under test, on its own disk.
 type Trial struct {
@@ -19,7 +19,7 @@ type Trial struct {
 	// only the process, so that unsynced data may be lost.
 	Crashed func(machine bool)
 	// Check verifies the state after the crash. It gets the error that Act returned.
-	Check func(acted error) error
+	Check func(actErr error) error
 }
 
 // Subject is an action that the matrix tests. New prepares a disk and returns the trial on it; an
@@ -35,8 +35,8 @@ type Subject struct {
 // it.
 type Wrap func(*memdisk.Disk) storage.Disk
 
-// AsItIs is the [Wrap] that returns the disk unchanged.
-func AsItIs(d *memdisk.Disk) storage.Disk { return d }
+// Unwrapped is the [Wrap] that returns the disk unchanged.
+func Unwrapped(d *memdisk.Disk) storage.Disk { return d }
 
 // Case is one combination of subject, fault, crash, disk operation and seed.
 type Case struct {
@@ -53,8 +53,8 @@ func (c Case) String() string {
 
 // Result has the number of cases that were run, and the failures among them.
 type Result struct {
-	Cases int
-	Wrong []Failure
+	Cases    int
+	Failures []Failure
 }
 
 // Failure is a case that went wrong.
@@ -63,13 +63,13 @@ type Failure struct {
 	Err error
 }
 
-// crash is one way in which the process ends after the fault. strike applies it to the disk.
+// crash is one way in which the process ends after the fault. apply does its damage to the disk.
 // machine is set if the machine goes down too, and not only the process.
 type crash struct {
 	name    string
-	strike  func(*memdisk.Disk)
+	apply   func(*memdisk.Disk)
 	machine bool
-	chance  bool // The seed decides which unsynced data is lost.
+	random  bool // The seed decides which unsynced data is lost.
 }
 
 var crashes = []crash{
@@ -93,13 +93,13 @@ func Run(s Subject, seeds uint64, stride int) Result {
 		name  string
 		fault memdisk.Fault
 	}{
-		{"fails before", memdisk.Fault{Err: ErrStruck}},
-		{"fails after", memdisk.Fault{Err: ErrStruck, After: true}},
-		{"is torn", memdisk.Fault{Err: ErrStruck, Bytes: s.TornBytes}},
+		{"fails before", memdisk.Fault{Err: ErrInjected}},
+		{"fails after", memdisk.Fault{Err: ErrInjected, After: true}},
+		{"is torn", memdisk.Fault{Err: ErrInjected, Bytes: s.TornBytes}},
 	} {
 		for _, crash := range crashes {
 			for seed := range seeds {
-				if seed > 0 && !crash.chance {
+				if seed > 0 && !crash.random {
 					break
 				}
 				c := Case{Subject: s.Name, Fault: fault.name, Crash: crash.name, Seed: seed}
@@ -120,38 +120,38 @@ func (r *Result) row(
 		disk := memdisk.New(c.Seed)
 		trial, err := s.New(disk)
 		if err != nil {
-			r.Wrong = append(r.Wrong, Failure{c, fmt.Errorf("prepare: %w", err)})
+			r.Failures = append(r.Failures, Failure{c, fmt.Errorf("prepare: %w", err)})
 			return
 		}
-		struck := false
+		injected := false
 		n := 0
 		disk.Inject(func(memdisk.Operation) *memdisk.Fault {
 			n++
 			if n-1 != c.Operation {
 				return nil
 			}
-			struck = true
+			injected = true
 			return &fault
 		})
 		// During the action, a file that is closed before its sync loses its unsynced writes, as it can
 		// on Linux.
 		disk.EvictOnClose(true)
-		acted := trial.Act()
+		actErr := trial.Act()
 		disk.EvictOnClose(false)
 		disk.Inject(nil)
-		if !struck {
-			if acted != nil {
-				r.Wrong = append(r.Wrong, Failure{c, fmt.Errorf("without a fault: %w", acted)})
+		if !injected {
+			if actErr != nil {
+				r.Failures = append(r.Failures, Failure{c, fmt.Errorf("without a fault: %w", actErr)})
 			}
 			return
 		}
 		r.Cases++
-		crash.strike(disk)
+		crash.apply(disk)
 		if trial.Crashed != nil {
 			trial.Crashed(crash.machine)
 		}
-		if err := trial.Check(acted); err != nil {
-			r.Wrong = append(r.Wrong, Failure{c, err})
+		if err := trial.Check(actErr); err != nil {
+			r.Failures = append(r.Failures, Failure{c, err})
 		}
 	}
 }

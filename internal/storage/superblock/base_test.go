@@ -110,7 +110,7 @@ func TestNoFaultDestroysARecordWithABase(t *testing.T) {
 					}, s.Write(old...)
 				},
 			}, 1, 1)
-			assert.Empty(t, r.Wrong)
+			assert.Empty(t, r.Failures)
 			assert.Greater(t, r.Cases, 20)
 		})
 	}

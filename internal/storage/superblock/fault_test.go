@@ -19,7 +19,7 @@ import (
 // or the new one is there; a complete update is there.
 func TestNoFaultDestroysTheLastRecord(t *testing.T) {
 	t.Parallel()
-	for _, subject := range superblocktest.Subjects(faultmatrix.AsItIs)[1:] {
+	for _, subject := range superblocktest.Subjects(faultmatrix.Unwrapped)[1:] {
 		t.Run(strings.TrimPrefix(subject.Name, "superblock/"), func(t *testing.T) {
 			t.Parallel()
 			requireMatrix(t, subject)
@@ -31,7 +31,7 @@ func TestNoFaultDestroysTheLastRecord(t *testing.T) {
 // formatted or opened.
 func TestFormatIsDoneOrNot(t *testing.T) {
 	t.Parallel()
-	requireMatrix(t, superblocktest.Subjects(faultmatrix.AsItIs)[0])
+	requireMatrix(t, superblocktest.Subjects(faultmatrix.Unwrapped)[0])
 }
 
 // requireMatrix tries all cases, with more seeds for what is left to chance where
@@ -43,7 +43,7 @@ func requireMatrix(t *testing.T, subject faultmatrix.Subject) {
 		seeds = 100
 	}
 	r := faultmatrix.Run(subject, seeds, 1)
-	for _, wrong := range r.Wrong[:min(5, len(r.Wrong))] {
+	for _, wrong := range r.Failures[:min(5, len(r.Failures))] {
 		t.Errorf("%s: %v", wrong.Case, wrong.Err)
 	}
 	require.Greater(t, r.Cases, 100)
@@ -70,7 +70,7 @@ func TestTheMatrixNoticesAMissingStep(t *testing.T) {
 				disk.Disk = d
 				return disk
 			}) {
-				for _, wrong := range faultmatrix.Run(subject, 2, 1).Wrong {
+				for _, wrong := range faultmatrix.Run(subject, 2, 1).Failures {
 					if strings.Contains(wrong.Err.Error(), tc.want) {
 						noticed++
 					}

@@ -29,11 +29,11 @@ func TestFaultMatrix(t *testing.T) {
 	if os.Getenv("VIEWSTAMP_FAULT_MATRIX") != "" {
 		seeds = 20
 	}
-	for _, subject := range waltest.Subjects(faultmatrix.AsItIs) {
+	for _, subject := range waltest.Subjects(faultmatrix.Unwrapped) {
 		t.Run(strings.TrimPrefix(subject.Name, "wal/"), func(t *testing.T) {
 			t.Parallel()
 			r := faultmatrix.Run(subject, seeds, 1)
-			for _, wrong := range r.Wrong[:min(5, len(r.Wrong))] {
+			for _, wrong := range r.Failures[:min(5, len(r.Failures))] {
 				t.Errorf("%s: %v", wrong.Case, wrong.Err)
 			}
 			require.Greater(t, r.Cases, 20)
@@ -60,7 +60,7 @@ func TestTheMatrixNoticesAMissingFlush(t *testing.T) {
 				broken.Disk = d
 				return broken
 			}) {
-				for _, wrong := range faultmatrix.Run(subject, 1, 6).Wrong {
+				for _, wrong := range faultmatrix.Run(subject, 1, 6).Failures {
 					if strings.Contains(wrong.Err.Error(), tc.want) {
 						noticed++
 					}

@@ -205,7 +205,7 @@ func (m *machine) actions() map[string]func(*rapid.T) {
 func TestALogAgainstItsModel(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		m := newMachine(t, faultmatrix.AsItIs)
+		m := newMachine(t, faultmatrix.Unwrapped)
 		actions := m.actions()
 		actions[""] = func(t *rapid.T) { require.Empty(t, m.wrong) }
 		t.Repeat(actions)
@@ -230,7 +230,7 @@ func TestTheModelNoticesAMissingFlush(t *testing.T) {
 	}
 	found := map[string]int{}
 	for seed := range 30 {
-		require.Empty(t, rapid.Custom(run(faultmatrix.AsItIs)).Example(seed))
+		require.Empty(t, rapid.Custom(run(faultmatrix.Unwrapped)).Example(seed))
 		found[rapid.Custom(run(func(d *memdisk.Disk) storage.Disk {
 			return faultmatrix.Forgetful{Disk: d, NoSync: true}
 		})).Example(seed)]++

@@ -23,14 +23,14 @@ func TestFaultMatrix(t *testing.T) {
 	if os.Getenv("VIEWSTAMP_FAULT_MATRIX") != "" {
 		seeds, stride = 8, 1
 	}
-	for _, subject := range checkpointtest.Subjects(faultmatrix.AsItIs) {
+	for _, subject := range checkpointtest.Subjects(faultmatrix.Unwrapped) {
 		t.Run(strings.TrimPrefix(subject.Name, "host/"), func(t *testing.T) {
 			t.Parallel()
 			r := faultmatrix.Run(subject, seeds, stride)
-			for _, wrong := range r.Wrong[:min(5, len(r.Wrong))] {
+			for _, wrong := range r.Failures[:min(5, len(r.Failures))] {
 				t.Errorf("%s: %v", wrong.Case, wrong.Err)
 			}
-			assert.Empty(t, r.Wrong)
+			assert.Empty(t, r.Failures)
 			require.Greater(t, r.Cases, 20)
 			t.Attr("fault_cases", strconv.Itoa(r.Cases))
 		})
@@ -44,8 +44,8 @@ func TestTheMatrixNoticesAWrongOrder(t *testing.T) {
 		t.Run(strings.TrimPrefix(mutant.Name, "host/"), func(t *testing.T) {
 			t.Parallel()
 			r := faultmatrix.Run(mutant, 1, 6)
-			assert.NotEmpty(t, r.Wrong)
-			t.Logf("%d of %d cases notice", len(r.Wrong), r.Cases)
+			assert.NotEmpty(t, r.Failures)
+			t.Logf("%d of %d cases notice", len(r.Failures), r.Cases)
 		})
 	}
 }
@@ -69,7 +69,7 @@ func TestTheMatrixNoticesAMissingFlush(t *testing.T) {
 				return broken
 			}) {
 				if subject.Name == "host/retention" {
-					noticed += len(faultmatrix.Run(subject, 1, 8).Wrong)
+					noticed += len(faultmatrix.Run(subject, 1, 8).Failures)
 				}
 			}
 			assert.Positive(t, noticed)

@@ -67,7 +67,7 @@ func Mutants() []faultmatrix.Subject {
 			return r.take()
 		}
 	}
-	return subjects(faultmatrix.AsItIs, []act{
+	return subjects(faultmatrix.Unwrapped, []act{
 		{"release_before_pairing", after(func(r *run) error { return r.release(r.executed) })},
 		{"trim_before_pairing", after(func(r *run) error { return r.segments.Trim() })},
 	})
@@ -132,7 +132,7 @@ func trial(raw *memdisk.Disk, disk storage.Disk, act func(*run) error) (faultmat
 // will do. A second boot, after a power loss that discards all unsynced data, must reach the same
 // ops. acted is the error of the action.
 func (r *run) check(disk *memdisk.Disk, acted error) error {
-	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
+	if acted != nil && !errors.Is(acted, faultmatrix.ErrInjected) {
 		return fmt.Errorf("the action under test failed with another error: %w", acted)
 	}
 	h, err := boot(disk, 3)

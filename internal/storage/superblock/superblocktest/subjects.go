@@ -124,7 +124,7 @@ func fill(disk storage.Disk, updates int) error {
 }
 
 func (a act) check(disk *memdisk.Disk, actErr error) error {
-	if actErr != nil && !errors.Is(actErr, faultmatrix.ErrStruck) {
+	if actErr != nil && !errors.Is(actErr, faultmatrix.ErrInjected) {
 		return fmt.Errorf("the action failed with an error that was not injected: %w", actErr)
 	}
 	outcome, err := superblock.Read(disk, directory)

@@ -105,7 +105,7 @@ func (o *owner) kept() int {
 // check recovers the log after the crash and verifies it. It then appends a record, cuts the power,
 // and verifies the log again. actionErr is the error of the action under test.
 func (o *owner) check(disk *memdisk.Disk, actionErr error) error {
-	if actionErr != nil && !errors.Is(actionErr, faultmatrix.ErrStruck) {
+	if actionErr != nil && !errors.Is(actionErr, faultmatrix.ErrInjected) {
 		return fmt.Errorf("the action failed with an error that was not injected: %w", actionErr)
 	}
 	log, report, err := wal.Open(disk, config(3))

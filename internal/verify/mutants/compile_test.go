@@ -14,15 +14,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/go/packages"
-
-	"github.com/viewstamp/viewstamp/internal/util/longtest"
 )
 
 // A patch can still apply after a name in its new lines was changed. The type checker finds that
 // in a small part of the time that a build takes.
 func TestEachPatchCompiles(t *testing.T) {
 	t.Parallel()
-	longtest.Skip(t)
 	root, patches := tree(t)
 	source := loadSource(t, root)
 	for _, p := range patches {

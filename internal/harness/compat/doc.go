@@ -24,7 +24,8 @@
 //   - Backup. The release's backup restores to a cluster with the same messages and offsets.
 //   - Files. The release's trace, history and recorded states pass with all their records. Its
 //     saved schedule shows the same violation. Its behaviour of a user's spec passes with all its
-//     steps; that needs a JDK. Each of its saved searches gives its verdict.
+//     steps; that needs a JDK. Each of its saved searches gives its verdict. Its stored run of
+//     `trace play` passes.
 //   - Checkers. Users' kinds of logs, mappings, cfgs and histories keep the exit statuses in
 //     testdata/checkers/statuses.txt.
 //

@@ -180,6 +180,17 @@ func TestTheSavedDamageOfEachReleaseReplays(t *testing.T) {
 	})
 }
 
+func TestTheStoredRunOfEachReleasePlays(t *testing.T) {
+	t.Parallel()
+	forEachStored(t, "stored.run", func(t *testing.T, _, file string) {
+		p := newProgram(t)
+		played := p.run("trace", "play", p.copyIn(file, nil))
+		assert.Zero(t, played.status, "%s%s", played.stdout, played.stderr)
+		assert.NotZero(t, p.run("trace", "play", p.copyIn(file, cutShort)).status,
+			"the negative control")
+	})
+}
+
 // figure returns a counter of the only check in a JSON report.
 func figure(t *testing.T, r result, name string) int {
 	t.Helper()

@@ -6,7 +6,12 @@
 // Each file has its own digest, because a host may pack the archive of one commit in different
 // ways.
 //
-// TLC runs some operators of CommunityModules in Java, and their TLA+ text is only a placeholder.
-// [Placeholder] finds the use of such an operator. A module that is useless without its Java is not
-// fetched, and neither is a standard module or a module that has only proofs.
+// TLC runs some operators of CommunityModules in Java, and their TLA+ text may give other results.
+// Read replaces the text of the folds, in repair.go. The cache keeps the files as they were
+// fetched. The text of the other such operators is only a placeholder, whose use [Placeholder]
+// finds. A module that is useless without its Java is not fetched, and neither is a standard module
+// or a module that has only proofs.
+//
+// After a change of files.txt, compare each Java override with its text again, and run the tests of
+// CommunityModules on what Read returns.
 package libraries

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hashicorp/go-retryablehttp"
 	"go.uber.org/multierr"
 )
 
@@ -22,7 +23,9 @@ const (
 
 	// The largest file has less than 100 KiB.
 	fileBytesMax = 1 << 20
-	fileTimeMax  = time.Minute
+	// fileTimeMax includes the pauses between the attempts, of which there are at most five.
+	fileTimeMax = 3 * time.Minute
+	pauseMax    = 30 * time.Second
 )
 
 // Fetch puts the libraries and their licences into the folder of [Dir]. It asks the server only for
@@ -63,7 +66,7 @@ func download(ctx context.Context, address string) (_ []byte, err error) {
 	if err != nil {
 		return nil, errors.New("the address is no URL") // Go's error would show its password.
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := retryingClient().Do(request)
 	if err != nil {
 		return nil, errors.Unwrap(err) // The caller names the file.
 	}
@@ -72,6 +75,22 @@ func download(ctx context.Context, address string) (_ []byte, err error) {
 		return nil, fmt.Errorf("%s answers with status %d", request.URL.Host, response.StatusCode)
 	}
 	return io.ReadAll(io.LimitReader(response.Body, fileBytesMax))
+}
+
+// retryingClient returns a client that asks again after a 429 or a 5xx. GitHub answers some
+// anonymous requests in that way. A machine without a network gets its error at once.
+func retryingClient() *http.Client {
+	client := retryablehttp.NewClient()
+	client.HTTPClient, client.Logger = http.DefaultClient, nil
+	client.ErrorHandler = retryablehttp.PassthroughErrorHandler
+	client.CheckRetry = func(_ context.Context, response *http.Response, err error) (bool, error) {
+		return err == nil && (response.StatusCode == http.StatusTooManyRequests ||
+			response.StatusCode >= http.StatusInternalServerError), nil
+	}
+	client.Backoff = func(least, most time.Duration, attempt int, r *http.Response) time.Duration {
+		return min(retryablehttp.DefaultBackoff(least, most, attempt, r), pauseMax)
+	}
+	return client.StandardClient()
 }
 
 // store gives a file its name only when it is whole, because a check may be reading the folder.

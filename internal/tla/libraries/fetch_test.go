@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
 
@@ -61,4 +62,20 @@ func TestNoStandardModuleAndNoPlaceholderIsSupplied(t *testing.T) {
 		assert.False(t, Has(module), module)
 	}
 	assert.True(t, Has("SequencesExt") && Has("TLAPS"))
+}
+
+func TestOnlyARefusalThatMayPassIsRetried(t *testing.T) {
+	t.Parallel()
+	for status, want := range map[int]int32{429: 5, 503: 5, 404: 1, 403: 1} {
+		var requests atomic.Int32
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			requests.Add(1)
+			w.Header().Set("Retry-After", "0")
+			w.WriteHeader(status)
+		}))
+		_, err := download(t.Context(), server.URL)
+		server.Close()
+		assert.ErrorContains(t, err, fmt.Sprint("status ", status))
+		assert.Equal(t, want, requests.Load(), status)
+	}
 }

@@ -78,8 +78,8 @@ func Dir() (string, error) {
 // Has reports whether [Fetch] supplies a module.
 func Has(module string) bool { return strings.Contains(listing, "/"+module+".tla\n") }
 
-// Read returns the text of a module from the folder of [Dir]. It returns nil if the libraries have
-// no such module, or have not been fetched. A damaged file is an error.
+// Read returns the text of a module from the folder of [Dir], with its repairs. It returns nil if
+// the libraries have no such module, or have not been fetched. A damaged file is an error.
 func Read(dir, module string) ([]byte, error) { return read(parse(listing), dir, module) }
 
 func read(files []file, dir, module string) ([]byte, error) {
@@ -94,5 +94,5 @@ func read(files []file, dir, module string) ([]byte, error) {
 		return nil, fmt.Errorf("read module %s in %s: %w; run '%s' to repair it", module, dir, err,
 			Command)
 	}
-	return text, nil
+	return repair(module, text), nil
 }

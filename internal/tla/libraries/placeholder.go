@@ -13,6 +13,7 @@ import (
 
 // placeholders has, by module, the operators whose text does not do what their Java does. The text
 // of ChiSquare is TRUE, and that of SelectInSubSeq counts from another position than its Java.
+// CausalOrder chooses another order of concurrent events.
 var placeholders = map[string][]string{
 	"CSV":      {"CSVRead", "CSVRecords", "CSVWrite", "CSVWriteRecord"},
 	"GraphViz": {"DotDiGraph"},
@@ -29,6 +30,7 @@ var placeholders = map[string][]string{
 	},
 	"SequencesExt": {"SelectInSubSeq", "SelectLastInSubSeq"},
 	"Statistics":   {"ChiSquare"},
+	"VectorClocks": {"CausalOrder"},
 }
 
 // overridden lists the fetched modules of which the jar has some operators in Java. Their text has

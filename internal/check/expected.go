@@ -14,13 +14,15 @@ import (
 
 const expectedNone = ", expected no violation"
 
-// Violates reports whether a run that can be trusted violates a property.
+// Violates reports whether a run that can be trusted violates a property, which may be
+// [tlccfg.Anything].
 func (o *Outcome) Violates(property string) bool {
-	if property == tlccfg.Assertion && isFalseAssertion(o.Err) {
+	isAny := property == tlccfg.Anything
+	if (isAny || property == tlccfg.Assertion) && isFalseAssertion(o.Err) {
 		return o.Status == runner.Failed
 	}
 	return o.Status == runner.Failed && o.Err == nil && o.Counterexample != nil &&
-		o.Counterexample.Property == property
+		(isAny || o.Counterexample.Property == property)
 }
 
 // isFalseAssertion reports whether a run of TLC has ended in a false Assert.
@@ -33,6 +35,9 @@ func isFalseAssertion(err error) bool {
 // that the outcome's counterexample is a trusted one of that property.
 func (o *Outcome) Expect(property string, isMet bool) {
 	expected := "expected a violation of " + property
+	if property == tlccfg.Anything {
+		expected = "expected a violation"
+	}
 	switch {
 	case isMet && o.Err != nil:
 		o.Detail = "as expected, an Assert is false: " + o.Reason + "\n"

@@ -70,10 +70,16 @@ func (f folder) hasEmbeddedModule() bool {
 	})
 }
 
-// defines reports whether a line of a module begins a definition of a name.
-func (f folder) defines(name string) bool {
-	definition := regexp.MustCompile(`(?m)^\s*` + regexp.QuoteMeta(name) + `\s*==`)
-	return slices.ContainsFunc(slices.Collect(maps.Values(f.Modules)), definition.Match)
+var definition = regexp.MustCompile(`(?m)^\s*(\w+)\s*==`)
+
+// definitions returns the names whose definitions begin a line of one of the user's modules.
+func (f folder) definitions() (names []string) {
+	for _, module := range f.Written() {
+		for _, match := range definition.FindAllSubmatch(f.Modules[module+".tla"], -1) {
+			names = append(names, string(match[1]))
+		}
+	}
+	return names
 }
 
 // skippedCfgs returns the cfg files at any depth that readFolder has not taken. It leaves out

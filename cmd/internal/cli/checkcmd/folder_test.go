@@ -38,11 +38,11 @@ func TestEachCfgOfAFolderGetsItsModuleOrItsOwnRow(t *testing.T) {
 		"--module: Gate, GateTimer")
 	program.Expect(t, "check "+dir+" --cfg small", cli.StatusUsage, "--module: Gate, GateTimer")
 
-	writeFiles(t, dir, map[string]string{"Gate_bug.cfg": "\\* expect: fail\nSPECIFICATION Spec"})
-	program.Expect(t, "check "+dir, cli.StatusUsage, "check/small", "Gate_bug.cfg:1: cannot read",
+	writeFiles(t, dir, map[string]string{"Gate_bug.cfg": "\\* expect: violation Gone\nSPECIFICATION Spec"})
+	program.Expect(t, "check "+dir, cli.StatusUsage, "check/small", "Gate_bug.cfg:1: the cfg expects",
 		"1 of 3 cfgs were refused", "(module Gate)")
 	program.Expect(t, "check --list "+filepath.Join(dir, "Gate.tla"), cli.StatusPassed,
-		"Gate_bug  Gate", "Gate_bug.cfg:1: cannot read", "small     ?")
+		"Gate_bug  Gate", "Gate_bug.cfg:1: the cfg expects", "small     ?")
 }
 
 func TestAFolderWithoutCfgsStandsForTheFoldersBelowIt(t *testing.T) {

@@ -33,6 +33,8 @@ type question struct {
 	unreadable error
 	// expected is the property whose violation the user's cfg file expects, or "".
 	expected string
+	// notes are remarks on the cfg file that change no verdict.
+	notes []string
 	// differs lists the modules of --spec that differ in meaning from the embedded ones.
 	differs []string
 	// problem says why a cfg of a folder cannot be checked, or is nil.
@@ -127,8 +129,14 @@ func (q *question) read(path string, f folder) error {
 	} else if strings.TrimSpace(text) == "" {
 		return fmt.Errorf("--cfg %s: the file is empty, expected a TLC configuration", path)
 	}
-	if q.expected, err = tlccfg.Parse(text).Expected(f.defines); err != nil {
+	expectation, err := tlccfg.Parse(text).Expected(f.definitions)
+	if err != nil {
 		q.problem = fmt.Errorf("%s:%w", path, err)
+	}
+	q.expected = expectation.Property
+	for _, line := range expectation.Unread {
+		q.notes = append(q.notes, fmt.Sprintf(`%s:%d: this comment has no effect; to expect a `+
+			`violation, write "\* EXPECT NAME" or "\* EXPECTED TO FAIL"`, path, line))
 	}
 	config, err := parseConfig(path, text)
 	if err != nil || q.expected != "" || config.String() != q.cfg.Config.String() {

@@ -27,6 +27,33 @@ func TestOnlyATrustedViolationOfItsPropertyMeetsAnExpectation(t *testing.T) {
 	})
 }
 
+func TestACfgMayExpectAnyViolation(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"tank":                         {cli.StatusFailed, "as expected, Safe is violated", ""},
+		"tank --cfg small":             {cli.StatusPassed, "as expected, Safe is violated", "note:"},
+		"tank --cfg small --set Top=3": {cli.StatusFailed, "no violation, expected a violation", ""},
+		"tank --cfg undefined":         {cli.StatusFailed, "expected a violation", "as expected"},
+		"tank --cfg prose":             {cli.StatusPassed, "prose.cfg:1: this comment has no effect", ""},
+	})
+}
+
+func TestASlipThatDisablesAnActionIsUndecided(t *testing.T) {
+	t.Parallel()
+	status, text := checkSpec(t, "slips --cfg Slips_wrong")
+	assert.Equal(t, cli.StatusUndecided, status, text)
+	for _, want := range []string{
+		"Twice: never taken, and floor is assigned at Slips.tla:10, and is UNCHANGED at Slips.tla:11",
+		"InHelper: never taken, and floor is assigned at Slips.tla:13",
+		"Unprimed: never taken, and its formula at Slips.tla:12 gives no value to floor'",
+		"at Cabin.tla:4 gives no value to floor'", "at Slips.tla:17 gives no value to floor'",
+	} {
+		assert.Contains(t, text, want)
+	}
+	status, text = checkSpec(t, "slips --cfg Slips_right")
+	assert.Equal(t, cli.StatusPassed, status, text)
+}
+
 func TestMutantsSayWhatAPassIsWorth(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{

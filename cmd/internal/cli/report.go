@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/account"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
@@ -41,6 +42,8 @@ type Report struct {
 	Bar *Progress
 	// Spec names the specification that was checked, or is nil.
 	Spec *Spec
+	// TLC names the TLC that has run, for the JSON object. It may be nil.
+	TLC *tlc.Description
 	// Causes lists why several runs have not passed, for the JSON object. It may be nil.
 	Causes json.RawMessage
 
@@ -153,10 +156,11 @@ type object struct {
 	Verb    string `json:"verb"`
 	Set     string `json:"set,omitempty"`
 	Part
-	Passed  bool           `json:"passed"`
-	Seconds float64        `json:"seconds"`
-	Checks  []runner.Check `json:"checks"`
-	Spec    *Spec          `json:"spec,omitempty"`
+	Passed  bool             `json:"passed"`
+	Seconds float64          `json:"seconds"`
+	Checks  []runner.Check   `json:"checks"`
+	Spec    *Spec            `json:"spec,omitempty"`
+	TLC     *tlc.Description `json:"tlc,omitempty"`
 	// Causes is set only for several runs of "trace conform --spec".
 	Causes json.RawMessage `json:"causes,omitempty"`
 	// Error says why the command ended without a report.
@@ -179,7 +183,7 @@ func (r *Report) object(verdict runner.Status, seconds float64) object {
 	return object{
 		Tool: "viewstamp", Version: runner.Version(), Verb: r.verb, Set: r.Set, Part: r.Part,
 		Passed: verdict == runner.Passed, Seconds: float64(int(seconds*1000)) / 1000,
-		Checks: append([]runner.Check{}, r.Checks...), Spec: r.Spec, Causes: r.Causes,
+		Checks: append([]runner.Check{}, r.Checks...), Spec: r.Spec, TLC: r.TLC, Causes: r.Causes,
 	}
 }
 

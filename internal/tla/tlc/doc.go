@@ -22,7 +22,7 @@
 // [Tools.PrepareStart] builds a class-data archive in the cache, which every later JVM of the
 // pinned TLC maps. Beside it lies a jar with the worker of the pool. That jar also has stand-ins
 // for four slow classes of TLC: its counter of coverage, its exporter of syntax trees, and the two
-// that start JMX and the flight recorder.
+// that start JMX and the flight recorder. [EnvPlain] turns all of that off.
 //
 // [Tools.Pooled] and [Tools.Shared] run many jobs in one JVM, and [Tools.Host] lends that JVM to
 // another program. Between two jobs, the worker resets TLC's private static fields. So another jar

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gofrs/flock"
 	"go.uber.org/multierr"
@@ -41,14 +42,23 @@ const (
 	kitArchive  = "classes.jsa"
 	kitStamp    = "stamp"
 	kitLockName = "archive.lock"
+	kitIdleMax  = 30 * 24 * time.Hour
 )
+
+// replacedClasses are the classes of TLC for which kit/ has a faster stand-in.
+var replacedClasses = []string{
+	"tla2sany.xml.XMLExporter",
+	"util.TLAFlightRecorder",
+	"tlc2.tool.management.TLCStandardMBean",
+	"tlc2.util.statistics.CounterStatistic",
+}
 
 // findKit looks for the kit of some tools. Java ties an archive to its own build, and to the paths
 // and the times of the jars.
 func (s surroundings) findKit(t *Tools, javaSaid string) kit {
 	cache, cacheErr := s.cacheDir()
 	jar, jarErr := os.Stat(t.Jar)
-	if !t.Pinned || cacheErr != nil || jarErr != nil {
+	if !t.Pinned || t.isPlain || cacheErr != nil || jarErr != nil {
 		return kit{}
 	}
 	digest := sha256.New()
@@ -115,7 +125,12 @@ func (t *Tools) ClassOptions(own string, more ...string) []string {
 // not reported.
 func (t *Tools) PrepareStart(ctx context.Context, began func(what string)) {
 	k := t.kit
-	if k.dir == "" || k.isBuilt || ctx.Err() != nil {
+	if k.isBuilt {
+		now := time.Now() //nolint:forbidigo // It marks the kit as used.
+		_ = os.Chtimes(k.dir, now, now)
+		return
+	}
+	if k.dir == "" || ctx.Err() != nil {
 		return
 	}
 	if _, err := os.Stat(k.dir); err != nil {
@@ -128,13 +143,8 @@ func (t *Tools) PrepareStart(ctx context.Context, began func(what string)) {
 	if isLocked, err := lock.TryLock(); err == nil && !isLocked || readKit(k.dir).isBuilt {
 		return
 	}
-	entries, _ := os.ReadDir(filepath.Dir(k.dir))
-	for _, entry := range entries {
-		if strings.HasPrefix(entry.Name(), kitPrefix) {
-			_ = os.RemoveAll(filepath.Join(filepath.Dir(k.dir), entry.Name()))
-		}
-	}
-	if os.Mkdir(k.dir, 0o755) != nil {
+	removeUnusedKits(filepath.Dir(k.dir))
+	if os.RemoveAll(k.dir) != nil || os.Mkdir(k.dir, 0o755) != nil {
 		return
 	}
 	began("building a class archive, so that Java starts faster next time")
@@ -147,6 +157,19 @@ func (t *Tools) PrepareStart(ctx context.Context, began func(what string)) {
 	}
 }
 
+// removeUnusedKits removes the kits that no command has used for [kitIdleMax]. The others may
+// belong to another Java or another release.
+func removeUnusedKits(cache string) {
+	entries, _ := os.ReadDir(cache)
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err == nil && strings.HasPrefix(entry.Name(), kitPrefix) &&
+			time.Since(info.ModTime()) > kitIdleMax { //nolint:forbidigo // No verdict depends on it.
+			_ = os.RemoveAll(filepath.Join(cache, entry.Name()))
+		}
+	}
+}
+
 // buildKit writes the jar and then the archive.
 func (t *Tools) buildKit(ctx context.Context) (err error) {
 	work := t.kit.join("kit")
@@ -155,7 +178,7 @@ func (t *Tools) buildKit(ctx context.Context) (err error) {
 		return err
 	}
 	java := func(args ...string) error {
-		cmd := exec.CommandContext(ctx, t.Java, slices.Concat(shortRun, plainOutput,
+		cmd := exec.CommandContext(ctx, t.Java, t.Arguments(shortRun, plainOutput,
 			[]string{"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir=" + work}, args)...)
 		cmd.Dir, cmd.WaitDelay = work, killedWaitMax
 		return cmd.Run()

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -31,6 +32,9 @@ func TestTheKit(t *testing.T) {
 	cache := t.TempDir()
 	outdated := filepath.Join(cache, "viewstamp", kitPrefix+"outdated")
 	require.NoError(t, os.MkdirAll(outdated, 0o755))
+	require.NoError(t, os.Chtimes(outdated, time.Unix(1e9, 0), time.Unix(1e9, 0)))
+	ofOtherJava := filepath.Join(cache, "viewstamp", kitPrefix+"other")
+	require.NoError(t, os.MkdirAll(ofOtherJava, 0o755))
 	builds := 0
 	command := func() *Tools {
 		tools := plain
@@ -46,6 +50,7 @@ func TestTheKit(t *testing.T) {
 	require.Equal(t, 1, builds)
 	require.True(t, tools.kit.isReady)
 	require.NoDirExists(t, outdated)
+	require.DirExists(t, ofOtherJava)
 
 	t.Run("Java accepts the archive", func(t *testing.T) {
 		options := append(tools.ClassOptions("", t.TempDir()), "-Xshare:on", "-version")

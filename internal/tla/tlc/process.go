@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
@@ -78,7 +77,7 @@ func (t *Tools) java(
 	ctx context.Context, f folder, tuning []string, read func(stdout io.Reader),
 	class string, args ...string,
 ) (exit, error) {
-	options := slices.Concat(t.stackOptions(), tuning, plainOutput, t.ClassOptions("", f.classPath...),
+	options := t.Arguments(t.stackOptions(), tuning, plainOutput, t.ClassOptions("", f.classPath...),
 		[]string{"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir=" + f.join(scratchName), class})
 	cmd := exec.CommandContext(ctx, t.Java, append(options, args...)...)
 	cmd.Dir = cmp.Or(f.workDir, f.path)

@@ -21,9 +21,7 @@ const useCurrentTLC = "name a current tla2tools.jar from " +
 func Has(version string) bool { return datedVersion.FindString(version) < fixedFrom }
 
 // Warning is the warning for a pass of a user's modules by such a version.
-const Warning = "warning: this TLC has known defects that can hide a violation " +
-	"(https://github.com/tlaplus/tlaplus/issues/1332), and viewstamp detects only some of their " +
-	"triggers; to rule them out, " + useCurrentTLC
+const Warning = "warning: this TLC has known defects; TLA_TOOLS can name a current tla2tools.jar"
 
 // FalseLoop names the defect by which such a version reports a loop that is no counterexample.
 const FalseLoop = "this TLC reports such runs if a part of a temporal formula is a constant " +

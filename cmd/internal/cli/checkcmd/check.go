@@ -291,6 +291,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	defer stop()
 	if f.needsTLC() {
 		models.TLC = verify.FindTLC(ctx)
+		report.TLC = models.TLC.Tools().Describe()
 	}
 	report.Minor = true
 	if f.cfg != "" {

@@ -71,15 +71,35 @@ func TestASharedJVMExplainsWhatFreshOnesDo(t *testing.T) {
 		require.NoError(t, err)
 	}
 	for _, name := range names {
-		t.Setenv("JAVA_TOOL_OPTIONS", "-Dunused=1")
+		t.Setenv(tlc.EnvPlain, "")
 		shared, sharedStarts := report(name), starts()
 		if *allSpecs && strings.Contains(shared, "the time limit") {
 			continue // The figures of an endless search depend on the machine.
 		}
-		t.Setenv("JAVA_TOOL_OPTIONS", "-Dtlc2.unused=1") // With a property of TLC, no JVM is shared.
+		t.Setenv(tlc.EnvPlain, "1")
 		assert.Equal(t, report(name), shared, name)
 		assert.LessOrEqual(t, sharedStarts, starts(), name)
 	}
+
+	_, text := checkSpec(t, "door --json")
+	assert.Contains(t, text, `"artifact":"`+tlc.Artifact+`"`)
+	assert.Contains(t, text, `"replaced_classes":[]`)
+	t.Setenv(tlc.EnvPlain, "")
+	_, text = checkSpec(t, "door --json")
+	assert.Contains(t, text, `.CounterStatistic"]`)
+
+	library, err := filepath.Abs(filepath.Join("testdata", "specs", "library"))
+	require.NoError(t, err)
+	t.Setenv("JDK_JAVA_OPTIONS", "-DTLA-Library="+library)
+	_, text = checkSpec(t, "needs-library")
+	assert.Contains(t, text, "TLC found no violation", "the archive must not hide a library")
+}
+
+func TestTheUserMayChooseTheGarbageCollector(t *testing.T) {
+	t.Setenv("_JAVA_OPTIONS", "-XX:+UseG1GC")
+	status, text := checkSpec(t, "lasso")
+	assert.Equal(t, cli.StatusFailed, status, text)
+	assert.Contains(t, text, "never holds", "the evaluator must start too")
 }
 
 func TestAStackOverflowIsNoVerdict(t *testing.T) {

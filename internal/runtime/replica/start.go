@@ -19,8 +19,8 @@ import (
 //
 // So a boot finishes the interrupted checkpoint, by writing the reference, before its core takes a
 // step (R12, R17). On a full disk the host starts anyway, because an operator may need the node to
-// free space. The replica then waits, and sends and writes nothing. It counts as short of space
-// (no_room.go).
+// free space. The replica then waits, and sends, writes and releases nothing (Disk!Drop). It counts
+// as short of space (no_room.go).
 
 // pendingStart is a host's state while its boot waits for space.
 type pendingStart struct {

@@ -250,31 +250,12 @@ func (s *rescue) excuse() string {
 	return ""
 }
 
-// voters returns the members that vote in the quorum's newest epoch, or have voted before it. Only
-// their copies count: a voter refuses a learner's checkpoint of an op that it does not know to be
-// committed.
-func (s *rescue) voters() members.Nodes {
-	var view wire.View
-	for r := range s.quorum.All {
-		view = max(view, s.Core(int(r)).View())
-	}
-	epochs := s.config.Server.Members.Epochs
-	voters := epochs[0].Voters
-	for _, e := range epochs {
-		if e.Number <= members.EpochOf(view) {
-			voters |= e.Voters
-		}
-	}
-	return voters & s.quorum
-}
-
-// lacksAnOp reports whether the newest log has an op that no voter can supply, from its WAL or by a
-// checkpoint.
+// lacksAnOp reports whether the newest log has an op that no member can supply, from its WAL or by
+// a checkpoint.
 func (s *rescue) lacksAnOp() bool {
 	var newest vsr.State
 	var covered wire.Op
-	voters := s.voters()
-	for r := range voters.All {
+	for r := range s.quorum.All {
 		now := s.State(int(r))
 		if now.LogView > newest.LogView || now.LogView == newest.LogView && now.OpHead > newest.OpHead {
 			newest = now
@@ -287,7 +268,7 @@ func (s *rescue) lacksAnOp() bool {
 	}
 	for id := (wire.PrepareID{Op: newest.OpHead, Checksum: newest.HeadChecksum}); id.Op > covered; {
 		var found *wire.Prepare
-		for r := range voters.All {
+		for r := range s.quorum.All {
 			found = cmp.Or(found, s.members[r].disk.read(id))
 		}
 		if found == nil {

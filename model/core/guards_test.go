@@ -108,6 +108,10 @@ func viewChangeGuards() []guardCase {
 			r.View, r.Merged = 1, &Merged{Log: e, Open: []Op{1}}
 			return Step{Kind: BeginAdoptMerged, Replica: 1}
 		}},
+		{"below that of a vote", func(_ *State, r *Replica, e *Entry) Step {
+			r.View, r.Merged = 1, &Merged{Log: e, Commit: 1}
+			return Step{Kind: BeginAdoptMerged, Replica: 1}
+		}},
 		{"is in no view change", func(s *State, r *Replica, _ *Entry) Step {
 			r.Status, r.View, s.send(1).Left = ViewChange, 1, 0b101
 			return Step{Kind: SendVote, Replica: 1}

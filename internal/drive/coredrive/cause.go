@@ -30,7 +30,8 @@ func (c *cluster) ask(s *Step) (taken bool) {
 	switch n := c.nodes[s.Replica]; {
 	case s.Kind == core.Restart:
 		n.restart(&s.Crash)
-	case s.Kind == core.LoseBody && n.checksums[s.Op] == (wire.Checksum{}): // There is no such op.
+	case s.Kind == core.LoseBody && (n.host == nil || n.checksums[s.Op] == (wire.Checksum{})):
+		n.miss("has no record of op " + s.Op.String())
 	case n.host != nil:
 		n.cause(s.Choice)
 		if s.Kind == core.Adopt || s.Kind == core.AdoptMerged || s.Kind == core.Install {

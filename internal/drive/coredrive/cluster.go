@@ -46,6 +46,8 @@ type cluster struct {
 	goal Choice
 	// reached is set once a host has made that choice. The hosts then get no further input.
 	reached bool
+	// missed says why a fault of the current step has struck nothing, or is empty.
+	missed string
 	// failure is the first thing that has gone wrong. It ends the run.
 	failure string
 }

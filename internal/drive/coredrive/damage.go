@@ -1,6 +1,7 @@
 package coredrive
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -31,9 +32,14 @@ func (n *node) restart(crash *Crash) {
 			n.corruptSnapshots()
 		}
 		n.kill()
+	} else if crash.damages() || crash.Power != KeepsPower {
+		n.miss("has an empty disk")
 	}
 	n.boot(false)
 }
+
+// miss notes that a fault of the current step finds nothing to strike at this node.
+func (n *node) miss(why string) { n.missed = fmt.Sprintf("r%d %s", n.id, why) }
 
 // bootCopy boots a copy of the disk, as if the process were killed now. The run goes on without it.
 func (n *node) bootCopy() {
@@ -117,6 +123,11 @@ func (n *node) losePower(crash *Crash) {
 	})
 	var exposed []string
 	survives := memdisk.Everything
+	// A prepare that is synced already survives, and that may be what the run shows.
+	torn := wire.Uint128(n.checksums[crash.Torn]).String()
+	if crash.Power != TearsNothing && !slices.Contains(preparesOf(batches), torn) {
+		n.miss("has no record of op " + crash.Torn.String())
+	}
 	if first >= 0 && crash.Power != TearsNothing {
 		earlier, at := preparesOf(batches[:first]), batches[first].At
 		exposed = slices.DeleteFunc(preparesOf(batches[first:]), func(checksum string) bool {
@@ -137,10 +148,8 @@ func (n *node) losePower(crash *Crash) {
 func (n *node) corruptWAL(crash *Crash) {
 	var exposed []string
 	batches := n.batches()
-	for i := range batches {
-		if crash.LostView != 0 && batches[i].HasState(group, wire.View(crash.LostView)) {
-			exposed = append(exposed, n.corruptIndexes(batches, i)...)
-		}
+	if crash.LostView != 0 {
+		exposed = n.corruptStates(batches, crash.LostView)
 	}
 	for _, corruption := range crash.Corrupt {
 		exposed = append(exposed, n.corruptPrepare(batches, corruption)...)
@@ -149,6 +158,22 @@ func (n *node) corruptWAL(crash *Crash) {
 		n.flip(batches[last].At.Path, batches[last].At.Offset+batches[last].At.Bytes)
 	}
 	n.strike(traces.FaultLog, exposed)
+}
+
+// corruptStates corrupts the state records from a log view on, and returns the prepares that this
+// can destroy.
+func (n *node) corruptStates(batches []walread.Batch, from core.View) (exposed []string) {
+	found := false
+	for i := range batches {
+		if batches[i].HasState(group, wire.View(from)) {
+			found = true
+			exposed = append(exposed, n.corruptIndexes(batches, i)...)
+		}
+	}
+	if !found {
+		n.miss("has no state record of log view " + viewText(from) + " or above")
+	}
+	return exposed
 }
 
 // corruptPrepare corrupts each copy of a prepare, and returns the prepares that this can destroy.
@@ -169,6 +194,9 @@ func (n *node) corruptPrepare(batches []walread.Batch, c Corruption) (exposed []
 			exposed = append(exposed, wire.Uint128(x.Identity).String())
 		}
 	}
+	if len(exposed) == 0 {
+		n.miss("has no record of op " + c.String())
+	}
 	return exposed
 }
 
@@ -187,6 +215,9 @@ func (n *node) corruptSnapshots() {
 	directory := datadir.Snapshots(group)
 	names, err := n.disk.List(directory)
 	must(err)
+	if len(names) == 0 {
+		n.miss("has no snapshot")
+	}
 	for _, name := range names {
 		if path := directory + "/" + name; len(n.disk.Contents(path, false)) > headerOffset {
 			n.flip(path, headerOffset)

@@ -20,7 +20,8 @@
 // In a walk or a stored run, a step that no host takes is no failure, because a harmless change of
 // timing would then fail every stored run. The one exception is the repair of a body (R8). A stored
 // run can therefore stop reaching its situation unnoticed, so each has a patch mutant in
-// internal/verify/mutants that it must catch.
+// internal/verify/mutants that it must catch. A stored run is undecided if one of its faults strikes
+// nothing, such as the corruption of an op that the disk lacks.
 //
 // # Format of a stored run
 //
@@ -34,9 +35,12 @@
 //	Restart r1 marker corrupt_body=1@0
 //
 // The settings are the fields of [Run]: replicated, checkpoints, and voters=r0,r1 once for each
-// epoch. A step has an action of Core, its replica, and its choices peer, view, op and votes. The
-// name 2@1 stands for op 2 of view 1, and the view 1.2 is view 2 of epoch 1. A Restart has the
-// fields of its [Crash] instead, which "viewstamp trace play --help" lists.
+// epoch. Version 2 adds down=r1. That replica stops for good after the last step, and the others
+// must then execute a new write alone.
+//
+// A step has an action of Core, its replica, and its choices peer, view, op and votes. The name 2@1
+// stands for op 2 of view 1, and the view 1.2 is view 2 of epoch 1. A Restart has the fields of its
+// [Crash] instead, which "viewstamp trace play --help" lists.
 //
 // # Limits
 //

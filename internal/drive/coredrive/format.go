@@ -15,8 +15,8 @@ import (
 // This file writes and reads stored runs. The package comment has their format.
 
 const (
-	// formatVersion is the version of that format.
-	formatVersion = 1
+	// formatVersion is the newest version of that format. Version 2 has added the setting down.
+	formatVersion = 2
 	// StepsMax is the most steps of a stored run. A host gets old messages again at many steps, so
 	// the time of a run grows with the square of its length.
 	StepsMax = 1000
@@ -63,14 +63,23 @@ func (r *Run) String() string {
 	for line := range strings.Lines(r.Comment) {
 		lines = append(lines, "# "+strings.TrimSpace(line))
 	}
-	head := words{"run", fmt.Sprint("version=", formatVersion), fmt.Sprint("replicas=", r.Replicas)}
+	head := words{"run", fmt.Sprint("version=", r.version()), fmt.Sprint("replicas=", r.Replicas)}
 	for _, voters := range r.Voters {
 		head.add(true, "voters=", replicasText(voters))
 	}
 	head.add(r.Replicated, "replicated")
 	head.add(r.Checkpoints, "checkpoints")
+	head.add(r.Down != 0, "down=", replicasText(r.Down))
 	lines = append(lines, strings.Join(head, " "))
 	return strings.Join(append(lines, lists.Map(r.Steps, Step.String)...), "\n") + "\n"
+}
+
+// version returns the oldest version of the format that has the run's settings.
+func (r *Run) version() int {
+	if r.Down != 0 {
+		return formatVersion
+	}
+	return 1
 }
 
 // Parse reads a stored run.
@@ -103,10 +112,9 @@ func Parse(text string) (*Run, error) {
 }
 
 func (r *Run) parseHead(fields []string) (err error) {
-	if version := fmt.Sprint("version=", formatVersion); len(fields) < 3 || fields[0] != "run" ||
-		fields[1] != version {
-		return fmt.Errorf("found %.40q, expected \"run %s replicas=N\"",
-			strings.Join(fields, " "), version)
+	if len(fields) < 3 || fields[0] != "run" || fields[1] != "version=1" && fields[1] != "version=2" {
+		return fmt.Errorf("found %.40q, expected \"run version=V replicas=N\" with a V of 1 to %d",
+			strings.Join(fields, " "), formatVersion)
 	}
 	count, _ := strings.CutPrefix(fields[2], "replicas=")
 	if r.Replicas, err = strconv.Atoi(count); err != nil || r.Replicas < 2 ||
@@ -114,26 +122,38 @@ func (r *Run) parseHead(fields []string) (err error) {
 		return fmt.Errorf("found %.40q, expected replicas=2 to %d", fields[2], core.ReplicasMax)
 	}
 	for _, field := range fields[3:] {
-		switch key, value, _ := strings.Cut(field, "="); {
-		case field == "replicated":
-			r.Replicated = true
-		case field == "checkpoints":
-			r.Checkpoints = true
-		case key == "voters" && len(r.Voters) < epochsMax:
-			voters, err := r.parseReplicas(value)
-			if err != nil {
-				return err
-			}
-			r.Voters = append(r.Voters, voters)
-		default:
-			return fmt.Errorf("found %.40q, expected replicated, checkpoints, or voters=r0,r1 for each of "+
-				"at most %d epochs", field, epochsMax)
+		if err := r.parseSetting(field); err != nil {
+			return err
 		}
 	}
-	if len(r.Voters) > 0 && r.Voters[0] != 1<<r.founders()-1 {
+	switch {
+	case len(r.Voters) > 0 && r.Voters[0] != 1<<r.founders()-1:
 		return errors.New("the first voters must be the replicas from r0 on, without a gap")
+	case r.Down != 0 && fields[1] == "version=1":
+		return errors.New("version 1 has no setting down; write version=2")
+	case r.Down.Count() == r.Replicas:
+		return errors.New("all replicas are down; leave those running that must go on")
 	}
 	return nil
+}
+
+func (r *Run) parseSetting(field string) (err error) {
+	switch key, value, _ := strings.Cut(field, "="); {
+	case field == "replicated":
+		r.Replicated = true
+	case field == "checkpoints":
+		r.Checkpoints = true
+	case key == "down" && r.Down == 0:
+		r.Down, err = r.parseReplicas(value)
+	case key == "voters" && len(r.Voters) < epochsMax:
+		var voters core.Replicas
+		voters, err = r.parseReplicas(value)
+		r.Voters = append(r.Voters, voters)
+	default:
+		err = fmt.Errorf("found %.40q, expected replicated, checkpoints, one down=r0,r1, or "+
+			"voters=r0,r1 for each of at most %d epochs", field, epochsMax)
+	}
+	return err
 }
 
 func (r *Run) parseStep(fields []string) (err error) {

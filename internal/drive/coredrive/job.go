@@ -104,7 +104,8 @@ func commentOn(name string) string {
 }
 
 // OfStored returns the subject that plays a stored run. One of the project's own runs also has the
-// number of its incident as a name. A run of which the hosts take no step is undecided.
+// number of its incident as a name. A run is undecided if the hosts take none of its steps, or if
+// one of its faults strikes nothing.
 func OfStored(stored Stored) Subject {
 	s := Subject{Names: []string{stored.Name}, seconds: 1.0 / runsPerSecond}
 	if _, number, _ := strings.Cut(stored.Name, "_"); strings.Trim(number, "0123456789") == "" &&
@@ -121,7 +122,12 @@ func OfStored(stored Stored) Subject {
 			c.Fail("%s", result.Failure)
 			return c, new(Shrink(*stored.Run)), nil
 		}
-		if taken == 0 {
+		missed := slices.IndexFunc(result.Played, func(p Played) bool { return p.Missed != "" })
+		if missed >= 0 {
+			c.Status = runner.Undecided
+			c.Reason = fmt.Sprintf("the fault of step %d strikes nothing, because %s; correct or remove "+
+				"that fault", missed+1, result.Played[missed].Missed)
+		} else if taken == 0 {
 			c.Status, c.Reason = runner.Undecided, "the hosts take none of its steps"
 		}
 		return c, stored.Run, nil

@@ -83,14 +83,50 @@ func TestARunOfWhichNoStepIsTakenIsUndecided(t *testing.T) {
 	assert.Contains(t, c.Detail, "Lead r2  (not taken)")
 }
 
+func TestARunWhoseFaultStrikesNothingIsUndecided(t *testing.T) {
+	t.Parallel()
+	const head = "run version=1 replicas=3\nRequest r0\nStoreAppend r0\n"
+	for steps, want := range map[string]string{
+		"Restart r0 corrupt_body=1@0":          "",
+		"Restart r0 corrupt_body=9@0":          "step 3 strikes nothing, because r0 has no record of op 9@0",
+		"Restart r1 corrupt_header=1@0":        "r1 has no record of op 1@0",
+		"LoseBody r0 op=2@0":                   "r0 has no record of op 2@0",
+		"Restart r0 power_loss=tail torn=2@0":  "r0 has no record of op 2@0",
+		"Restart r0 corrupt_log_view=1":        "r0 has no state record of log view 1",
+		"Restart r0 corrupt_snapshot":          "r0 has no snapshot",
+		"Wipe r0\nRestart r0 corrupt_body=1@0": "r0 has an empty disk",
+	} {
+		run, err := Parse(head + steps)
+		require.NoError(t, err)
+		c, _, err := OfStored(Stored{run, "fault"}).Check(t.Context())
+		require.NoError(t, err)
+		assert.Equal(t, want != "", c.Status == runner.Undecided, steps)
+		assert.Contains(t, c.Reason, want)
+	}
+}
+
+func TestTheReplicasThatAreNotDownMustCommitAWrite(t *testing.T) {
+	t.Parallel()
+	for down, passes := range map[string]bool{"r0": true, "r2": true, "r1,r2": false} {
+		text := "run version=2 replicas=3 down=" + down + "\nCommit r0\n"
+		run, err := Parse(text)
+		require.NoError(t, err)
+		assert.Equal(t, text, run.String())
+		assert.Equal(t, passes, Play(run).Failure == "", down)
+	}
+}
+
 func TestAMistakeInARunIsNamedWithItsLine(t *testing.T) {
 	t.Parallel()
 	const head = "# A comment.\nrun version=1 replicas=3\n"
 	tooLong := head + strings.Repeat("Commit r0\n", StepsMax+1)
 	for text, want := range map[string]string{
 		"":                                     "found no step",
-		"Request r0":                           `line 1: found "Request r0", expected "run version=1`,
-		"run version=2 replicas=3":             `expected "run version=1`,
+		"Request r0":                           `line 1: found "Request r0", expected "run version=V`,
+		"run version=3 replicas=3":             "with a V of 1 to 2",
+		"run version=1 replicas=3 down=r1":     "write version=2",
+		"run version=2 replicas=2 down=r0,r1":  "all replicas are down",
+		"run version=2 replicas=3 down=r3":     "expected a replica from r0 to r2",
 		"run version=1 replicas=8":             "expected replicas=2 to 7",
 		"run version=1 replicas=3 voters=r1":   "the first voters must be",
 		"run version=1 replicas=3 persisted":   "expected replicated, checkpoints",

@@ -37,7 +37,10 @@ In a stored run, a Restart says what happens to the disk. 2@1 is op 2 of view 1.
                                  first sector, the whole batch, the tail from there, or nothing
   corrupt_body=2@1               also corrupt_header, and corrupt_batch for both of its indexes
   corrupt_log_view=1             the state records from that log view on are corrupt
-  corrupt_end, corrupt_snapshot  the bytes behind the log are corrupt, or each snapshot is`
+  corrupt_end, corrupt_snapshot  the bytes behind the log are corrupt, or each snapshot is
+
+A run is undecided if one of its faults strikes nothing. With version=2 and down=r1 in its first
+line, r1 stops for good after the last step, and the other hosts must execute a new write.`
 
 // defaultWalks take about three seconds.
 const defaultWalks = 500

@@ -19,6 +19,19 @@ func (c *Cluster) LosePower(replica int) int {
 	return lost
 }
 
+// LoseTail crashes a replica, and takes the end of its WAL from the newest prepare of an op on. The
+// next boot distrusts the log (R15). It reports false if the WAL has no such prepare.
+func (c *Cluster) LoseTail(replica int, op wire.Op) bool {
+	c.Crash(replica, nil)
+	for i, r := range slices.Backward(c.members[replica].disk.records) {
+		if r.prepare != nil && r.prepare.Prepare.Header.Op == op {
+			c.config.Server.Fault(replica, traces.FaultLog)
+			return c.Damage(replica, i*damageWays+damageTail)
+		}
+	}
+	return false
+}
+
 // syncsFor reports whether a server syncs its log before it sends a message (R30, R36).
 func syncsFor(core *vsr.Replica, m wire.Message) bool {
 	sendsLog := m.Command() == wire.CommandStartView || m.Command() == wire.CommandDoViewChange

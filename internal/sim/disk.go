@@ -162,13 +162,10 @@ func (d *disk) recover() (vsr.Recovered, int, error) {
 		d.pair(newest.id)
 		out.Base, out.Timestamp = newest.id, newest.timestamp
 	}
-	placing, trusted := 0, -1
+	placing := 0
 	for i, r := range d.records {
 		if r.state != nil {
 			placing = i
-		}
-		if r.state != nil && !r.state.Untrusted {
-			trusted = i
 		}
 	}
 	adopted := make([]*walRecord, 0, len(d.records))
@@ -180,7 +177,6 @@ func (d *disk) recover() (vsr.Recovered, int, error) {
 			i < placing:
 			if id := r.prepare.Prepare.Header.ID(); r.rotten {
 				out.Faulty = append(out.Faulty, id)
-				out.Untrusted = out.Untrusted || i > trusted
 			} else {
 				out.Stored = append(out.Stored, id)
 			}

@@ -7,8 +7,7 @@ import (
 )
 
 // With "drop prepare too=r1", a scenario would drop the prepares to all replicas, and pass although
-// it tests something else. So a cluster with the argument server refuses what no command reads.
-// Files of releases up to 0.5.0 lack that argument, and keep their results.
+// it tests something else. So each command refuses an argument that it does not read.
 
 const filterArguments = "_ from= to= op="
 
@@ -22,17 +21,13 @@ var arguments = map[string]string{
 	"receive": filterArguments + " nth= copy", "lose": filterArguments + " nth=",
 	"hold": "_ _", "release": "_", "timeout": "_", "leave": "_", "elect": "_", "crash": "_",
 	"restart": "_", "wipe": "_", "lose_power": "_", "no_space": "_", "checkpoint": "_",
-	"heal": "", "deliver": "", "settle": "", "state": "",
+	"lose_tail": "_ op=", "heal": "", "deliver": "", "settle": "", "state": "",
 }
 
 // checkArguments returns an error for the first argument that a command would ignore.
-func (s *stage) checkArguments(c command) error {
-	isServer := s.server != nil
-	if c.name == "cluster" {
-		_, isServer = c.lookup("server")
-	}
+func checkArguments(c command) error {
 	takes, isListed := arguments[c.name]
-	if !isServer || !isListed {
+	if !isListed {
 		return nil
 	}
 	names := append(strings.Fields(strings.TrimLeft(takes, "_ ")), "quiet")

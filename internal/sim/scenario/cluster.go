@@ -41,6 +41,7 @@ var clusterCommands = map[string]func(s *stage, c command) error{
 	"restart":    atReplica((*stage).restart),
 	"wipe":       atReplica((*stage).wipe),
 	"lose_power": atReplica((*stage).losePower),
+	"lose_tail":  atReplica((*stage).loseTail),
 	"no_space":   atRunning((*stage).noSpace),
 	"voters":     (*stage).changeVoters,
 	"rot":        atReplica((*stage).rot),

@@ -60,6 +60,8 @@
 //	wipe rI                   stop rI and give it an empty disk
 //	lose_power rI             crash rI; under policy=replicated it also loses the prepares since
 //	                          its last sync, and no longer trusts its log
+//	lose_tail rI op=N         with server: crash rI; its WAL loses op N and all that follows,
+//	                          and it no longer trusts its log
 //	no_space rI               fail the held writes of rI that a full log would give up
 //	voters rI rJ ...          with server: ask the primary to make these the voters
 //	rot rI op=N               corrupt the stored body of op N at rI
@@ -81,8 +83,8 @@
 //	timeout rI                make rI give up on its view; a primary or a recovering
 //	                          replica fires its next timer instead
 //
-// A command that cannot be carried out is an error that names file and line. With server, so is an
-// argument that its command does not take.
+// A command that cannot be carried out is an error that names file and line. So is an argument that
+// its command does not take.
 //
 // Release 0.6.0 ran "cluster server" without seals. A file that names no level, and has its
 // expected output only at level 4, therefore still passes; see [Result].Unsealed.

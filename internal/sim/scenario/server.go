@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -116,6 +117,18 @@ func (s *stage) losePower(_ command, r int) error {
 		return s.crash(command{}, r) // Each finished write is synced.
 	}
 	s.print("r%d has lost power; unsynced prepares lost: %d", r, s.cluster.LosePower(r))
+	return nil
+}
+
+func (s *stage) loseTail(c command, r int) error {
+	op, err := c.number("op", 0)
+	if err := cmp.Or(err, s.needsServer(c.name)); err != nil {
+		return err
+	}
+	if !s.cluster.LoseTail(r, wire.Op(op)) {
+		return fmt.Errorf("lose_tail r%d op=%d: expected an op that it has stored", r, op)
+	}
+	s.print("r%d has lost the end of its WAL, from op %d on", r, op)
 	return nil
 }
 

@@ -48,6 +48,9 @@ func TestACommandOfTheServerSaysWhatItNeeds(t *testing.T) {
 	for commands, want := range map[string]string{
 		"cluster server polcy=replicated":      `does not take "polcy=replicated"`,
 		"cluster server seals=false":           `does not take "seals=false"`,
+		"cluster\ndrop prepare too=r1":         `does not take "too=r1"`,
+		"cluster polcy=replicated":             `does not take "polcy=replicated"`,
+		"cluster server\nlose_tail r1 op=1":    "expected an op that it has stored",
 		"cluster server\ndrop prepare too=r1":  "expected one of: from= to= op= quiet",
 		"cluster server\ncrash r0 r1":          `does not take "r1"`,
 		"cluster server\nvoters r0 r0":         "r0 stands twice",

@@ -100,7 +100,7 @@ func (s *stage) do(c command) (err error) {
 	if s.cluster == nil && c.name != "cluster" {
 		return fmt.Errorf("command %q: expected cluster first", c.name)
 	}
-	if err := s.checkArguments(c); err != nil {
+	if err := checkArguments(c); err != nil {
 		return err
 	}
 	if s.down != "" && c.name != "cluster" {

@@ -93,6 +93,7 @@ func (n *coreNode) format(in vsrtest.Input) error {
 			ProbeAttempts: never,
 		},
 	})
+	n.config.DeferSeals = n.withoutSeals
 	n.interval = []wire.Op{2, 5, 16, 64, 7}[in.Seed%5] + wire.Op(in.Replica)
 	n.disk, n.entries = newCoreDisk(), map[wire.PrepareID]string{}
 	n.out.Damage = []string{"body", "tail", "disk"}
@@ -123,9 +124,6 @@ func (n *coreNode) boot(found vsr.Recovered) (err error) {
 	}
 	if !n.withoutPreVote {
 		n.step(vsr.EnablePreVote{})
-	}
-	if !n.withoutSeals {
-		n.step(vsr.EnableSeals{})
 	}
 	return nil
 }

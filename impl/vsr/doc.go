@@ -33,9 +33,8 @@
 //
 // # Half-broken replicas
 //
-// Send [EnableSeals] after each boot if more than one replica may ever lose its disk. A view change
-// then takes an extra round trip, so that messages sent before such losses cannot start a view that
-// lacks a committed op (seal.go).
+// Replicas seal a view before they vote in it. That takes an extra round trip, so that messages
+// from disks that are since lost cannot start a view that lacks a committed op (R38; seal.go).
 //
 // By default any replica that times out deposes the primary, as in the paper. Send [EnablePreVote]
 // after [New], so that a view ends only when a quorum has given up on it (R26; pre_vote.go).

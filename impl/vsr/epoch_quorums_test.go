@@ -100,6 +100,7 @@ func (b *ballot) boot(self wire.ReplicaID, from Recovered) {
 	var err error
 	b.Replica, err = New(Config{
 		Replica: self, Members: b.list, Timers: DefaultTimers(), Incarnation: bootOf(self),
+		DeferSeals: true,
 	}, from)
 	require.NoError(b.t, err)
 }

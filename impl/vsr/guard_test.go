@@ -19,10 +19,12 @@ func header(op wire.Op, view wire.View) wire.PrepareHeader {
 // formatted is the storage of a replica of a new group.
 var formatted = Recovered{Formatted: true}
 
-// tryBoot is New with defaults: three replicas, the default timers and incarnation 1.
+// tryBoot is New with defaults: three replicas, the default timers and incarnation 1. It defers
+// seals, because these tests write the peers' announcements by hand.
 func tryBoot(c Config, stored Recovered) (*Replica, error) {
 	c.ReplicaCount, c.Timers = cmp.Or(c.ReplicaCount, 3), cmp.Or(c.Timers, DefaultTimers())
 	c.Incarnation = cmp.Or(c.Incarnation, wire.Incarnation{Lo: 1})
+	c.DeferSeals = true
 	return New(c, stored)
 }
 

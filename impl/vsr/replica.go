@@ -103,6 +103,7 @@ func New(config Config, recovered Recovered) (*Replica, error) {
 	r := &Replica{
 		config: config, rng: newJitter(config), status: StatusNormal,
 		votes: make([]*wire.DoViewChange, config.ReplicaCount),
+		seal:  seal{enabled: !config.DeferSeals},
 	}
 	if err := r.recover(recovered); err != nil {
 		return nil, fmt.Errorf("recover replica %d: %w", config.Replica, err)

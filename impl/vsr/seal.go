@@ -17,17 +17,17 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // The question, the answer and the news of a seal are all fields of StartViewChange, so the
 // retransmission of that message repeats them. R38; spec/CoreSeal.tla.
 
-// EnableSeals makes the replica seal each view before it votes, for the rest of this incarnation.
-// Without that, successive replacements of two disks can lose a committed op. Send it only when all
-// replicas understand [wire.StartViewChange].Incarnation. A replica that receives such an
-// incarnation enables seals by itself.
+// EnableSeals ends [Config].DeferSeals: the replica seals each view before it votes, for the rest
+// of this incarnation. Without DeferSeals it has no effect. Send it as soon as all replicas
+// understand [wire.StartViewChange].Incarnation. A replica that receives such an incarnation
+// enables seals by itself.
 type EnableSeals struct{}
 
 func (EnableSeals) isInput() {}
 
 // seal is a replica's progress towards sealing its view.
 type seal struct {
-	// enabled is set by [EnableSeals]. It outlasts the view.
+	// enabled is false only between a boot with DeferSeals and [EnableSeals]. It outlasts the view.
 	enabled bool
 	// round is the number of this boot's latest question. It outlasts the view.
 	round uint64

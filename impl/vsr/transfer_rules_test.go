@@ -111,6 +111,7 @@ func TestWhatIsOwedIsSentAtTheEndOfAnInstall(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r, chain := lacking(t)
+			r.config.AcknowledgeOutOfOrder = true // Otherwise the missing op 5 withholds op 6.
 			target := chain[3].Header.ID()
 			body := r.step(Receive{
 				Message: &wire.RepairPrepare{View: 3, Replica: 2, Prepare: *chain[5]},

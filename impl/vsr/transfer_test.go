@@ -184,6 +184,7 @@ func TestAnInstallKeepsItsOrder(t *testing.T) {
 func TestARefusedInstallOwesItsAcknowledgements(t *testing.T) {
 	t.Parallel()
 	r, chain := behind(t)
+	r.config.AcknowledgeOutOfOrder = true // Otherwise the missing ops withhold all later ones.
 	target := chain[3].Header.ID()
 	r.Step(offerOf(2, target))
 	fetchWhole(r, target)

@@ -29,7 +29,7 @@ func boot(t *testing.T, replica wire.ReplicaID, recovered vsr.Recovered) *vsr.Re
 	t.Helper()
 	r, err := vsr.New(vsr.Config{
 		Replica: replica, ReplicaCount: 3, Timers: vsr.DefaultTimers(),
-		Incarnation: wire.Incarnation{Lo: 1},
+		Incarnation: wire.Incarnation{Lo: 1}, DeferSeals: true,
 	}, recovered)
 	require.NoError(t, err)
 	return r

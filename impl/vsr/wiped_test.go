@@ -201,9 +201,7 @@ func TestWhatAWipedReplicaAdoptsIsInDoubt(t *testing.T) {
 	require.Equal(t, wire.Bits{false, false}, vote.Nack)
 
 	r.step(Receive{Message: &wire.RepairPrepare{Prepare: *chain[1]}})
-	out = r.step(PrepareStored{ID: chain[1].Header.ID()})
-	require.Len(t, out.Messages, 1)
-	require.IsType(t, &wire.PrepareOK{}, out.Messages[0].Message)
+	require.Empty(t, promised(r.step(PrepareStored{ID: chain[1].Header.ID()})), "it lacks op 1")
 	require.Equal(t, wire.Bits{false, true}, r.newVote().Present)
 }
 

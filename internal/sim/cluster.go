@@ -396,6 +396,7 @@ func (c *Cluster) Restart(replica int) error {
 		Incarnation: c.incarnation(replica),
 		Seed:        c.config.Seed, RecordEvents: c.config.OnEvent != nil, Defects: c.config.Defects,
 		EarlyPrepare: c.config.EarlyPrepare, CommitFromPrepare: c.config.CommitFromPrepare,
+		AcknowledgeOutOfOrder: true, DeferSeals: true, // as in VSR.tla, unless Server says otherwise
 	}
 	config = c.config.Server.Configure(config)
 	var core *vsr.Replica

@@ -105,7 +105,7 @@ func (g *group) boot(h *host, formatted bool) {
 	core, err := vsr.New(vsr.Config{
 		Replica: h.id, Members: h.list, Policy: g.policy, Defects: g.defects,
 		Incarnation: wire.Incarnation{Lo: g.boots}, Seed: g.random.Uint64(), Suffix: g.suffix,
-		EarlyPrepare: true, CommitFromPrepare: true,
+		EarlyPrepare: true, CommitFromPrepare: true, AcknowledgeOutOfOrder: true, DeferSeals: true,
 		Timers: vsr.Timers{
 			PrepareTicks: 2, CommitTicks: 2, HeartbeatTicks: 16, ViewChangeTicks: 2,
 			ViewChangeStatusTicks: 30, ProbeTicks: 2, RepairTicks: 2,

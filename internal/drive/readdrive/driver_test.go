@@ -34,7 +34,7 @@ func newGroup(n int) (*group, error) {
 	for r := range n {
 		core, err := vsr.New(vsr.Config{
 			Cluster: cluster, Replica: wire.ReplicaID(r), ReplicaCount: n,
-			Incarnation: wire.Incarnation{Lo: 1}, Timers: vsr.Timers{
+			DeferSeals: true, Incarnation: wire.Incarnation{Lo: 1}, Timers: vsr.Timers{
 				PrepareTicks: never, CommitTicks: never, HeartbeatTicks: never, ViewChangeTicks: never,
 				ViewChangeStatusTicks: never, ProbeTicks: never, RepairTicks: never,
 			},

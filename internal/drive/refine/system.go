@@ -120,6 +120,7 @@ func (s *system) config(n *member) vsr.Config {
 		Suffix:       s.bounds.Suffix,
 		RecordEvents: true, Defects: s.bounds.Defects,
 		EarlyPrepare: s.bounds.EarlyPrepare, CommitFromPrepare: s.bounds.EarlyPrepare,
+		AcknowledgeOutOfOrder: true, DeferSeals: true, // as in VSR.tla
 	}
 	if s.bounds.usesCore() {
 		config = coreconfig.Server(config)

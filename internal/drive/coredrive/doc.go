@@ -20,8 +20,8 @@
 // In a walk or a stored run, a step that no host takes is no failure, because a harmless change of
 // timing would then fail every stored run. The one exception is the repair of a body (R8). A stored
 // run can therefore stop reaching its situation unnoticed, so each has a patch mutant in
-// internal/verify/mutants that it must catch. A stored run is undecided if one of its faults strikes
-// nothing, such as the corruption of an op that the disk lacks.
+// internal/verify/mutants that it must catch. A stored run is undecided if one of its faults
+// strikes nothing, such as the corruption of an op that the disk lacks.
 //
 // # Format of a stored run
 //

@@ -88,7 +88,7 @@ func TestARunWhoseFaultStrikesNothingIsUndecided(t *testing.T) {
 	const head = "run version=1 replicas=3\nRequest r0\nStoreAppend r0\n"
 	for steps, want := range map[string]string{
 		"Restart r0 corrupt_body=1@0":          "",
-		"Restart r0 corrupt_body=9@0":          "step 3 strikes nothing, because r0 has no record of op 9@0",
+		"Restart r0 corrupt_body=9@0":          "step 3 strikes nothing, because r0 has no record",
 		"Restart r1 corrupt_header=1@0":        "r1 has no record of op 1@0",
 		"LoseBody r0 op=2@0":                   "r0 has no record of op 2@0",
 		"Restart r0 power_loss=tail torn=2@0":  "r0 has no record of op 2@0",

@@ -8,7 +8,8 @@ import (
 	"os"
 )
 
-// adapt applies the steps that "viewstamp trace replay" sends, and answers each with the state.
+// adapt applies the steps that "viewstamp trace replay" sends, and answers each with the state
+// and the messages that were sent.
 func adapt(bug string) error {
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	nodes := map[string]*node{}
@@ -24,19 +25,20 @@ func adapt(bug string) error {
 		} else if err != nil {
 			return err
 		}
+		var sent []message
 		switch step.Action {
 		case "Init":
 			for _, name = range names {
 				nodes[name] = newNode(name, bug, slog.New(slog.DiscardHandler))
 			}
 		case "Timeout":
-			nodes[name].timeout()
+			sent = nodes[name].timeout()
 		case "Grant":
-			nodes[name].onAsk(m)
+			sent = nodes[name].onAsk(m)
 		case "Count":
 			nodes[name].onVote(m)
 		}
-		if err := out.Encode(map[string]any{"state": nodes[name].state()}); err != nil {
+		if err := out.Encode(map[string]any{"state": nodes[name].state(), "sent": sent}); err != nil {
 			return err
 		}
 	}

@@ -194,7 +194,7 @@ func (w *rewriting) account(log *Log, where string) {
 	}
 	for _, path := range lists.Unique(w.lacking) {
 		if _, isNull := find(w.raw, path); isNull && !slices.Contains(w.ignored, path) {
-			log.Unused.addNulls(path, nil, where)
+			log.Unused.AddNulls(path, nil, where)
 		} else if !isNull {
 			log.Skipped.excuse("missing field", path, where, "a rule reads it, but these lines lack it", 1)
 		}

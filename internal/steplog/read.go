@@ -282,7 +282,7 @@ func (v *Vocabulary) takeArguments(
 		args = labelArgs(inLabel)
 	}
 	if args != nil || isGiven && len(params) > 0 {
-		unused.addNulls("args", args, e.Where())
+		unused.AddNulls("args", args, e.Where())
 	}
 	e.Args, err = arguments(args, params)
 	if err != nil {
@@ -293,7 +293,7 @@ func (v *Vocabulary) takeArguments(
 
 func (v *Vocabulary) takeChoices(e *Event, fields map[string]any, unused *Unused) error {
 	e.With, _ = take[map[string]any](fields, "with")
-	unused.addNulls("with", e.With, e.Where())
+	unused.AddNulls("with", e.With, e.Where())
 	maps.DeleteFunc(e.With, func(_ string, value any) bool { return value == nil })
 	for _, name := range slices.Sorted(maps.Keys(e.With)) {
 		if !slices.Contains(v.Choices[e.Action], name) {
@@ -400,7 +400,7 @@ func (v *Vocabulary) takeState(
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(state)) {
-		unused.addNulls(name, state[name], where)
+		unused.AddNulls(name, state[name], where)
 	}
 	maps.DeleteFunc(state, func(_ string, value any) bool { return value == nil })
 	for _, name := range reserved {

@@ -39,9 +39,9 @@ func (u *Unused) addFields(fields map[string]any, where string) {
 	}
 }
 
-// addNulls counts the nulls in a value. Go writes an empty slice as null, so a null may well stand
+// AddNulls counts the nulls in a value. Go writes an empty slice as null, so a null may well stand
 // for a value that was lost.
-func (u *Unused) addNulls(name string, value any, where string) {
+func (u *Unused) AddNulls(name string, value any, where string) {
 	if count := nullsIn(value); count > 0 {
 		u.excuse(KindNull, name, where, "null fits any value; write [] or {} for an empty one", count)
 	}

@@ -113,7 +113,7 @@ func replays(t *testing.T, spec *stepper.Stepper) {
 	firstFailure := func(command string, assumed ...string) *behave.Failure {
 		program := behave.NewCommand(t.Context(), command, tlatest.Patience)
 		defer program.Close()
-		replayer := &behave.Replayer{Spec: spec, Program: program, Assumed: assumed}
+		replayer := &behave.Replayer{Spec: spec, Program: program, Assumed: assumed, Network: "msgs"}
 		for _, events := range behaviours {
 			failure, err := replayer.Replay(events, behave.NewTally())
 			require.NoError(t, err)
@@ -135,6 +135,8 @@ func replays(t *testing.T, spec *stepper.Stepper) {
 		assert.Contains(t, failure.Details[0], want)
 		assert.LessOrEqual(t, len(failure.Inputs), 8, command)
 	}
+	assert.Regexp(t, `sent \[{"dst":"n.","src".*, but the spec adds \[{"dst".* to msgs`,
+		firstFailure(binary+" -bug misaddresses-vote", "MaxTerm").Summary)
 	assert.Contains(t, firstFailure(binary).Details[0], "term[n] < MaxTerm")
 	crash := firstFailure("read line; echo {}; read line; echo oops >&2; exit 7")
 	assert.Contains(t, crash.Summary, "exit status 7")

@@ -38,7 +38,9 @@ func TestEachCfgOfAFolderGetsItsModuleOrItsOwnRow(t *testing.T) {
 		"--module: Gate, GateTimer")
 	program.Expect(t, "check "+dir+" --cfg small", cli.StatusUsage, "--module: Gate, GateTimer")
 
-	writeFiles(t, dir, map[string]string{"Gate_bug.cfg": "\\* expect: violation Gone\nSPECIFICATION Spec"})
+	writeFiles(t, dir, map[string]string{
+		"Gate_bug.cfg": "\\* expect: violation Gone\nSPECIFICATION Spec",
+	})
 	program.Expect(t, "check "+dir, cli.StatusUsage, "check/small", "Gate_bug.cfg:1: the cfg expects",
 		"1 of 3 cfgs were refused", "(module Gate)")
 	program.Expect(t, "check --list "+filepath.Join(dir, "Gate.tla"), cli.StatusPassed,

@@ -29,7 +29,9 @@ correct model to its end. It must refuse a mutant's counterexample at the faulty
 With --spec and --exec, drive your own program through behaviours from 'trace gen --spec'. The
 program reads {"action":"Grant","args":[...]} on each line of its input, and answers each with
 a line {"state":{...}} that has any of the spec's variables. The action Init starts a new run.
-An input that the spec forbids must change nothing. The first failure is shrunk.
+An input that the spec forbids must change nothing. With --network, the answer also lists its
+messages as "sent". With --require-errors, it has "error" if the input is forbidden. The first
+failure is shrunk.
 
 A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
 			"viewstamp trace gen --cfg ci-111 --cover walks --out walks",

@@ -87,6 +87,8 @@ func TestAProgramMustObeyItsInputs(t *testing.T) {
 	needJava(t)
 	const write, puts = "@with-ignored @with-ignored/write-two.jsonl", "@store @store/two-puts.jsonl"
 	writes := func(answer string) string { return answering(`{"value":0}`, "*", answer, "") }
+	const earn = "@wallet @wallet/earn.jsonl"
+	earns := func(answer string) string { return answering(`{"coins":1}`, "*", answer, "") }
 	forgets := answering(`{"data":{}}`, `*'"b"'*`, `{"data":{"b":2}}`, `{"data":{"a":1}}`)
 	for name, c := range map[string]struct {
 		line, exec string
@@ -102,6 +104,20 @@ func TestAProgramMustObeyItsInputs(t *testing.T) {
 		},
 		"strict": {
 			write + " --strict", writes(`{"value":2,"pid":7}`), verdict{cli.StatusUsage, `"pid"`},
+		},
+		"may ignore": {
+			earn + " --strict", earns(`{"coins":1}`), verdict{cli.StatusPassed, "not compared: what the"},
+		},
+		"must refuse": {
+			earn + " --require-errors", earns(`{"coins":1}`),
+			verdict{cli.StatusFailed, "must be refused; the program answered without an error"},
+		},
+		"refuses": {
+			earn + " --require-errors", earns(`{"coins":1,"error":"full"}`),
+			verdict{cli.StatusPassed, "1 of 1"},
+		},
+		"no such network": {
+			earn + " --network coin", earns("{}"), verdict{cli.StatusUsage, "expected coins"},
 		},
 		"partial":  {puts, forgets, verdict{cli.StatusPassed, "missing keys of data"}},
 		"lost key": {puts + " --whole", forgets, verdict{cli.StatusFailed, `data = {"b":2}`}},

@@ -14,6 +14,7 @@
 // Pattern.java compares each resulting state with the line's values, and Claims.java with the cfg's
 // invariants and properties. Every formula on the way is evaluated, so each answer is a step of
 // Next. Unbounded.java and Start.java take values from the line where TLC cannot list them.
+// Network.java compares the messages that a program has sent with those that a step adds.
 //
 // For a run whose states are known, Derivation.java finds how Next allows each step, Naming.java
 // names it, Repetition.java tries it in a changed state, and Refutation.java finds the false part

@@ -256,8 +256,8 @@ func (r *runs) refuteResults(a, b *Operation) longResult {
 // refuteOrder returns the violation in which first returned before second was called, although the
 // results require the opposite order.
 func (r *runs) refuteOrder(first, second *Operation) longResult {
-	conflict := &Conflict{Kind: conflictKind(first, second), First: first, Second: second}
-	return r.refute(of(first, second), "%s", conflict.sentence(placed))
+	return r.refute(of(first, second), "the results need %s before %s, but the times rule that out",
+		placed(second), placed(first))
 }
 
 // refute returns a violation that the operations in members cause. It adds to the witness what a

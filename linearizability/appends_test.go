@@ -122,10 +122,11 @@ func TestManyConcurrentAppendsNeedNoSearch(t *testing.T) {
 	h, _ := manyAppends(400, 50, 1, false)
 	assert.Equal(t, Linearizable, mustCheck(t, h, CheckOptions{StepsMax: 1}).Verdict)
 	h, stale := manyAppends(400, 50, 1, true)
-	report := mustCheck(t, h, CheckOptions{StepsMax: 1, explain: true})
+	report := mustCheck(t, h, CheckOptions{StepsMax: 1})
 	require.Equal(t, Violation, report.Verdict)
 	assert.Equal(t, stale, report.Witness.First.ID)
-	assert.Contains(t, report.Witness.Reason, "the later result misses the earlier effect")
+	require.NotNil(t, report.Witness.Conflict)
+	assert.Equal(t, stale, report.Witness.Conflict.Widened.ID)
 }
 
 // appendsAndDeletes returns a history of one key, in which one operation of so many is a delete.

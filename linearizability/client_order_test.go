@@ -151,11 +151,11 @@ func TestTiesOfSeveralKindsAreExplained(t *testing.T) {
 		return fmt.Sprintf(`"kind":"send","input":{"value":%d},"output":{"offset":%[1]d}`, n)
 	}
 	for _, c := range [][2]string{
-		{line(0, 0, write("x"), 5, 5) + line(0, 1, miss("x"), 5, 5), "had returned before"},
+		{line(0, 0, write("x"), 5, 5) + line(0, 1, miss("x"), 5, 5), "had returned earlier"},
 		{line(0, 9, write("x"), 5, 5) + line(0, 3, miss("x"), 5, 5), "linearizable"},
 		{
 			line(0, 5, miss("x"), 1, 2) + line(0, 9, write("x"), 5, 5) + line(0, 3, miss("x"), 5, 5),
-			"had returned before",
+			"had returned earlier",
 		},
 		{line(0, 0, write("x"), 0, 5) + line(1, 0, miss("x"), 5, 9), "linearizable"},
 		{line(0, 0, send(2), 0, 5) + line(0, 1, send(1), 5, 9), "violation"},

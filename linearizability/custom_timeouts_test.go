@@ -277,7 +277,7 @@ func TestTheFirstLineNamesAStaleReadWhoseStepPanicsInTheInitialState(t *testing.
 		return step(state, input, output)
 	}
 	r := checkWith(t.Context(), t, model, oneAtATime(write(1), write(2), read(1)), lin.CheckOptions{})
-	assert.Regexp(t, `\(id 1\) had returned before .* \(id 2\) was called`, r.Explanation())
+	assert.Regexp(t, `\(id 2\) cannot be ordered: it would fit .* before .* \(id 1\)`, r.Explanation())
 }
 
 func TestMoreWorkersDecideNoLess(t *testing.T) {

@@ -6,7 +6,7 @@
 //	result, err := linearizability.CheckModel(ctx, model, history)
 //
 // The test passes if result.Verdict is [Linearizable]. Otherwise print the result, which names the
-// operations that contradict each other, or draw it with [Result.WriteHTML].
+// first operation that cannot be ordered, or draw it with [Result.WriteHTML].
 //
 // A history is linearizable if each operation can be given one moment between its call and its
 // return such that, in that order, all results are those of a single sequential object. The
@@ -54,6 +54,11 @@
 // of the returns (custom_quick.go). The second branches only where the state changes (lazy.go), and
 // does not try each subset of the pending operations (lazy_pending.go). Tests compare each method
 // with Porcupine or brute force.
+//
+// A direct method, or a short part of the history, can show a violation without a complete search.
+// Porcupine then gets up to 30,000 steps to find an order all the same (confirm.go). If it finds
+// one, the verdict is undecided. That check does not cover kafka, unique-ids and serializable
+// polls.
 //
 // A client's operation precedes its next one even if a coarse clock gives the return and the next
 // call the same timestamp. client_order.go adds that constraint to each method.
@@ -154,11 +159,19 @@
 // A violation is reported for one key, unless it appears only when the orders of such clients are
 // checked across keys. The first operation that cannot be ordered is the one whose return turns
 // that key's history into a violation. If the search for that operation runs out of steps, a later
-// one may be named; for kafka it is the last operation of the witness. The witness and the
+// one may be named; for kafka it is usually the last operation of the witness. The witness and the
 // explanation describe this violation. A result that came after the return of that first operation
-// may be shown as "?". A queue's witness can lack that first operation. That happens if the
-// operation is a dequeue that was the last chance to remove one of the witness's elements, and did
-// not remove it. If a limit stops the search, the witness may show a later violation.
+// may be shown as "?". If a limit stops the search, the witness may show a later
+// violation.
+//
+// The explanation names that first operation, and what the object held while it ran. "For example"
+// there means that other values may have been possible too. The checker then widens the interval of
+// one operation, as little as possible, until the history up to the failing operation passes. That
+// change is the [Conflict]. It tries the failing operation first, and then the last eight writes
+// that returned before it. In a long history it keeps one valid order of the early operations, and
+// a search may run out of steps, so a smaller change may exist. The direct methods of set, queue,
+// partition, kafka, unique-ids and counter give reasons of their own instead. The witness has each
+// operation that the explanation names.
 //
 // # The JSON report
 //
@@ -170,6 +183,9 @@
 //   - counts, nemesis_events: ok, pending, failed, and ignored by description.
 //   - first, witness: operations with client, id, line, return_line, kind, input, output, call,
 //     return, text. For a caller's model, witness may also have start and short; see [Witness].
+//   - conflict: kind (stale, early, answers, order or impossible), the operations first and second,
+//     and widened, which is "first" or "second"; see [Conflict]. It is missing if none was found.
+//     Times here and above are in nanoseconds if the file has ms, us or s.
 //   - order: for each key, the client, id and line of its operations in a valid order. A drain
 //     appears once for each element and once for its end. Reads of nil are left out with --nil-read
 //     unknown.

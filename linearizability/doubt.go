@@ -26,6 +26,9 @@ func (r *Result) doubtVerdict(ctx context.Context, options CheckOptions) {
 		doubt(r.Stop, "no order was found, but the model's Step has changed a stored state, near %s; "+
 			"let Step copy a slice, a map or what a pointer points to before it changes that, as in "+
 			"append(slices.Clone(state), x)", s.label(r.cause))
+	case r.Stop == StopDisputed:
+		doubt(r.Stop, "one method of the checker found a violation, but Porcupine's search found an "+
+			"order; that is a fault of the checker, so please report it with this history")
 	case r.Verdict != Linearizable:
 	case s.custom != nil && s.custom.unchecked > 0:
 		doubt(StopLeftOut, "the model's Partition has left out %s that did not time out; let it return "+

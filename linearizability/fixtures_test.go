@@ -232,7 +232,7 @@ func randomShaped(random *rand.Rand, b *builder, spec *specification) *builder {
 func describe(operations []*Operation) string {
 	text := ""
 	for _, o := range operations {
-		text += fmt.Sprintf("%s, %s\n", o, interval(o))
+		text += fmt.Sprintf("%s, %s\n", o, new(Source).interval(o))
 	}
 	return text
 }

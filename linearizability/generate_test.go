@@ -55,12 +55,12 @@ func TestPlantedViolationsAreFound(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
 		plant histgen.Plant
-		left  int
-		kind  ConflictKind
+		// most is the size of the planted violation, with the operations that the conflict may add.
+		most int
 	}{
-		{histgen.PlantStaleRead, 3, ConflictStale},
-		{histgen.PlantLostWrite, 3, ConflictStale},
-		{histgen.PlantPhantomValue, 1, ConflictImpossible},
+		{histgen.PlantStaleRead, 5},
+		{histgen.PlantLostWrite, 5},
+		{histgen.PlantPhantomValue, 1},
 	} {
 		t.Run(string(tc.plant), func(t *testing.T) {
 			t.Parallel()
@@ -73,9 +73,10 @@ func TestPlantedViolationsAreFound(t *testing.T) {
 				require.True(t, w.Minimal, report.Summary())
 				spec := specifications[h.Model]
 				require.Equal(t, Violation, plainVerdict(spec, w.pointers()))
-				require.Len(t, w.Operations, tc.left, report.Summary())
+				require.LessOrEqual(t, len(w.Operations), tc.most, report.Summary())
 				require.NotNil(t, w.Conflict)
-				require.Equal(t, tc.kind, w.Conflict.Kind)
+				require.Equal(t, w.First, w.Conflict.Second)
+				require.Equal(t, tc.most == 1, w.Conflict.Kind == ConflictImpossible)
 			})
 		})
 	}

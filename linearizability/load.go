@@ -114,6 +114,8 @@ type Source struct {
 	// validated is the history that the reader has validated. While History is the same pointer, a
 	// check skips the validation.
 	validated *History
+	// fileUnit is the unit of time that the file's header names, or empty. History has nanoseconds.
+	fileUnit string
 	// names has the name of each Jepsen process whose name is not a number, by the client number that
 	// it was given. It is nil unless the file is a Jepsen history.
 	names map[int]string

@@ -42,7 +42,7 @@ var realForms = map[string]string{
 		  #object[java.lang.Object 0x1f "a \"b\""], :r #"\d+", :t #inst "2020", :n ##NaN}}}
 		 {:type :invoke, :process 0, :f :read, :value [0 nil]}
 		 {:type :ok, :process 0, :f :read, :value [0 {:a #{1 2} :b [+1]}]})`,
-	"violation of key \"0\": process 0's read(0) -> 2 (line 3 to line 5) observed": "" +
+	"violation of key \"0\": process 0's read(0) -> 2 (line 3 to line 5) cannot be": "" +
 		"2021-02-26 23:39:01,300{GMT}\tINFO\t[jepsen test runner] jepsen.core: Running test\n" +
 		"  :type :ok :read\n" +
 		"2021-02-26 23:39:01,526{GMT}\tINFO\t[jepsen worker 0] jepsen.util: " +
@@ -71,7 +71,7 @@ var realForms = map[string]string{
 	"with --keys independent the history is linearizable": sequential(
 		"write [:a 1]", "write [:b 2]", "read nil | [:a 1]"),
 	"with --initial 0 and --nil-read unknown": sequential("read nil | 0", "read nil"),
-	"append(1, 2) (line 3 to line 4) had returned before process 0's get(1) -> [1] ": sequential(
+	"(line 5 to line 6) cannot be ordered: it read [1], but the key held [1 2]": sequential(
 		"txn [[:append 1 1]]", "txn [[:append 1 2]]", "txn [[:r 1 nil]] | [[:r 1 [1]]]"),
 	"linearizable\nformat jepsen-txt, model kv":      sequential("put 1", "delete nil", "get nil"),
 	"linearizable\nformat jepsen-txt, model counter": sequential("add 5", "add -2", "read nil | 3"),

@@ -105,6 +105,12 @@ func (r *rounds) decideLong() bool {
 			report.obstacle = found.obstacle
 			continue
 		}
+		// Only the first violation decides the history, so only that one needs a second opinion.
+		if found.verdict == Violation && !violation &&
+			r.isDisputed(r.ended, p.operations, found.witness) {
+			report.Stop, report.Searched = StopDisputed, len(p.operations)
+			continue
+		}
 		report.Searched, report.Verdict, report.Stop = len(p.operations), found.verdict, StopNone
 		switch found.verdict {
 		case Violation:
@@ -151,6 +157,7 @@ func (r *rounds) findOrders() {
 
 // report makes the witness of a violation that needs no shrinking.
 func (l longResult) report(key string) *Witness {
-	copies := lists.Map(l.witness, func(o *Operation) Operation { return *o })
-	return &Witness{Key: key, Operations: copies, Minimal: l.minimal, Reason: l.reason, Base: l.base}
+	return &Witness{
+		Key: key, Operations: copiesOf(l.witness), Minimal: l.minimal, Reason: l.reason, Base: l.base,
+	}
 }

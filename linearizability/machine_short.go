@@ -29,21 +29,20 @@ type shortForm struct {
 // that allowed the failing operation, if at most readableOperations then remain after trimming.
 // Otherwise it begins with the last operation that had returned before the failing one's call.
 func (t *trimmer) shortForm() shortForm {
-	type cut struct {
-		at    int
-		state any
-	}
 	m := t.spec.machine
-	var allowing, preceding cut
+	var allowing, preceding orderPoint
 	state := m.start()
 	for i, o := range t.order {
 		if len(t.order)-i <= shortFormReach {
 			if allows, _ := m.step(state, t.failing); allows {
-				allowing = cut{i, state}
+				allowing = orderPoint{i, state}
 			}
 		}
 		if endOf(o) < t.failing.Call {
-			preceding = cut{i, state}
+			preceding = orderPoint{i, state}
+		}
+		if t.isPinned(o) { // The short form must have it.
+			break
 		}
 		possible, next := m.step(state, o)
 		if !possible || t.ended() != StopNone {
@@ -51,9 +50,9 @@ func (t *trimmer) shortForm() shortForm {
 		}
 		state = next
 	}
-	short := t.beginAt(allowing.at, allowing.state)
+	short := t.beginAt(allowing.index, allowing.state)
 	if short.operations == nil || len(short.operations) > readableOperations {
-		return t.beginAt(preceding.at, preceding.state)
+		return t.beginAt(preceding.index, preceding.state)
 	}
 	return short
 }
@@ -65,9 +64,8 @@ func (t *trimmer) beginAt(index int, state any) shortForm {
 	if index == 0 {
 		return shortForm{}
 	}
-	m, spec, s := *t.spec.machine, *t.spec, *t.shrinker
-	m.initial, m.init = state, nil
-	spec.machine, s.spec = &m, &spec
+	s := *t.shrinker
+	s.spec = t.spec.startingIn(state)
 	rest := s.newTrimmer(t.order[index:], t.failing)
 	if rest == nil || !s.violates(rest.with(rest.order)) {
 		return shortForm{}

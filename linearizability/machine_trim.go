@@ -14,6 +14,8 @@ type trimmer struct {
 	*shrinker
 	failing *Operation
 	order   []*Operation
+	// beside has the pinned operations that are not in the order, such as a later write.
+	beside []*Operation
 	// final is the state after the order. stale is set if failing was possible in an earlier state of
 	// the order.
 	final any
@@ -36,6 +38,7 @@ const (
 // nil if the order cannot be replayed, as when the deadline has passed.
 func (s *shrinker) newTrimmer(order []*Operation, failing *Operation) *trimmer {
 	t := &trimmer{shrinker: s, failing: failing, order: order}
+	t.beside = filter(s.pinned, func(o *Operation) bool { return !hasAll(order, of(o)) })
 	var valid bool
 	if t.final, t.stale, valid = t.replay(order); !valid {
 		return nil
@@ -45,19 +48,23 @@ func (s *shrinker) newTrimmer(order []*Operation, failing *Operation) *trimmer {
 
 // trim returns a witness, and the state at its end in which the failing operation is impossible.
 // For a long witness of a caller's model, it also returns a short form (machine_short.go). If it
-// finds no valid order of the other operations, it returns the whole history and a nil state. The
-// history must be a violation that ends with the failing operation's return.
-func (s *shrinker) trim(
-	history []*Operation, failing *Operation,
-) (witness []*Operation, at any, short shortForm) {
+// finds no valid order of the other operations, it returns the whole history and a nil state.
+func (s *shrinker) trim(found location) (witness []*Operation, at any, short shortForm) {
+	others := filter(found.history, func(o *Operation) bool { return o != found.failing })
+	order := found.orderBefore()
+	if order == nil || hasAll(order, of(pendingCopy(found.failing))) {
+		order = nil
+		if again := s.search(reduce(s.spec, others)); again.verdict == Linearizable {
+			order = again.deepest.effective()
+		}
+	}
 	var t *trimmer
-	others := filter(history, func(o *Operation) bool { return o != failing })
-	if found := s.search(reduce(s.spec, others)); found.verdict == Linearizable {
-		t = s.newTrimmer(found.deepest.effective(), failing)
+	if order != nil {
+		t = s.newTrimmer(order, found.failing)
 	}
 	if t == nil { // Another result depends on the failing operation, or a limit was reached.
 		s.undecided = true
-		return history, nil, shortForm{}
+		return union(found.history, s.pinned), nil, shortForm{}
 	}
 	t.dropReads()
 	earliest := 0
@@ -83,7 +90,7 @@ func (t *trimmer) dropReads() {
 		if !possible || t.ended() != StopNone {
 			return
 		}
-		changes[o], state = !m.same(state, next), next
+		changes[o], state = !m.same(state, next) || t.isPinned(o), next
 	}
 	for spared := 0; spared < len(t.order); spared = max(4*spared, readableOperations) {
 		cut := len(t.order) - spared
@@ -124,7 +131,7 @@ func (t *trimmer) dropRuns() {
 
 // dropPairs drops operations that undo each other, such as an enqueue and its dequeue.
 func (t *trimmer) dropPairs() {
-	for i := 0; i < len(t.order) && len(t.order) <= conflictOperationsMax; i++ {
+	for i := 0; i < len(t.order) && len(t.order) <= comparedOperationsMax; i++ {
 		for j := i + 1; j < len(t.order) && t.goesOn(); j++ {
 			if t.keep(slices.Concat(t.order[:i], t.order[i+1:j], t.order[j+1:])) {
 				j = i
@@ -135,6 +142,9 @@ func (t *trimmer) dropPairs() {
 
 // keep adopts a shorter order if it still shows the same violation.
 func (t *trimmer) keep(order []*Operation) bool {
+	if !hasAll(slices.Concat(order, t.beside), t.pinned) {
+		return false
+	}
 	final, stale, valid := t.replay(order)
 	if !valid || stale != t.stale || !t.spec.machine.same(final, t.final) ||
 		!t.violates(t.with(order)) {
@@ -151,7 +161,7 @@ func (t *trimmer) replay(order []*Operation) (state any, stale, valid bool) {
 	m := t.spec.machine
 	state = m.start()
 	for _, o := range order {
-		t.stepsLeft -= min(t.stepsLeft, 1)
+		t.spend(1)
 		if t.ended() != StopNone {
 			return nil, false, false
 		}
@@ -165,7 +175,7 @@ func (t *trimmer) replay(order []*Operation) (state any, stale, valid bool) {
 	return state, stale, true
 }
 
-// with returns the order's operations and the failing one, sorted by call time.
+// with returns the order's operations, the failing one and the pinned ones, sorted by call time.
 func (t *trimmer) with(order []*Operation) []*Operation {
-	return slices.SortedFunc(slices.Values(append(slices.Clip(order), t.failing)), byCall)
+	return union(order, append(of(t.failing), t.beside...))
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
@@ -45,6 +47,8 @@ type specification struct {
 	withoutClients bool
 	// requiresPending is set if an order must have each pending operation, as in Porcupine.
 	requiresPending bool
+	// spansKeys is set if the machine has the states of several keys (client_order_check.go).
+	spansKeys bool
 	// ended reports whether the check has been cancelled or has reached its deadline. It is nil
 	// outside a check.
 	ended func() StopReason
@@ -53,6 +57,28 @@ type specification struct {
 func (s *specification) hasEnded() bool { return s.ended != nil && s.ended() != StopNone }
 
 func (s *specification) searchable() bool { return s.step != nil || s.machine != nil }
+
+// stepCost returns how many steps of a register take as long as one step of the model.
+func (s *specification) stepCost() uint64 {
+	if s.opaque && s.machine == nil {
+		return shapedStepCost
+	}
+	return 1
+}
+
+// plain returns the model as a plain state machine. Its search has none of the pruning rules that
+// depend on the meaning of a value (order.go).
+func (s *specification) plain() *machine {
+	if s.machine != nil {
+		return s.machine
+	}
+	return &machine{
+		initial: s.initial, twins: true,
+		step:  func(state any, o *Operation) (bool, any) { return s.step(state.(Value), o) },
+		hash:  func(state any) uint64 { return xxh3.HashString(state.(Value).Text) },
+		bytes: func(state any) uint64 { return uint64(len(state.(Value).Text)) },
+	}
+}
 
 // configured returns the specification with options.Initial applied. For a multi-register it also
 // applies options.InitialUnknown and options.NilReadUnknown. It does not modify s.
@@ -150,6 +176,11 @@ func writtenBy(o *Operation) (v Value, mutates bool) {
 		return Value{}, o.Open || o.Output.OK
 	}
 	return Value{}, false
+}
+
+func mutates(o *Operation) bool {
+	_, can := writtenBy(o)
+	return can
 }
 
 // constrains reports whether the operation has a result that rules out some state of the object. A

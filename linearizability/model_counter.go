@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strconv"
 )
 
 // counterSpecification is an integer that clients add to and read.
@@ -38,13 +39,20 @@ func boundCounter(operations []*Operation, bounds longBounds) (longResult, bool)
 		// negative adds that were called by its return. The highest total is the reverse.
 		low, high := initial+doneUp[done]+calledDown[called], initial+doneDown[done]+calledUp[called]
 		if n := o.Output.Number.Value; (n < low || n > high) && size < math.MaxInt64 {
-			found := refuted(append(adds[:called], o), "a read returned %d (%s), but the adds allow "+
-				"only %d to %d", n, placeOf(o), low, high)
+			found := refuted(append(adds[:called], o), "a read returned %d, but the adds allow only %s",
+				n, rangeOf(low, high))
 			found.minimal = false
 			return found, true
 		}
 	}
 	return longResult{}, false
+}
+
+func rangeOf(low, high int64) string {
+	if low == high {
+		return strconv.FormatInt(low, 10)
+	}
+	return fmt.Sprintf("%d to %d", low, high)
 }
 
 func newCounter(initial int64) *machine {

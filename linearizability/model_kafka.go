@@ -235,3 +235,15 @@ func (l *kafkaLog) order(operations []*Operation, line timeline) []*Operation {
 	}
 	return line.order()
 }
+
+// polledBeforeSend returns a poll that returned the record of a send before that send was called,
+// or nil.
+func polledBeforeSend(operations []*Operation, send *Operation) *Operation {
+	isSent := func(r record) bool { return send.Kind == Send && r.value == send.Input.Value }
+	for _, o := range operations {
+		if records, _ := recordsOf(o); endOf(o) < send.Call && slices.ContainsFunc(records, isSent) {
+			return o
+		}
+	}
+	return nil
+}

@@ -42,10 +42,8 @@ func decodeSessions(text string) sessionTable {
 			t.count = idOf(strings.TrimSpace(line))
 			continue
 		}
-		var e executed
-		if _, err := fmt.Sscanf(line[last:], " request %d at %d\n", &e.request, &e.position); err != nil {
-			panic("a state of sessions holds " + line)
-		}
+		request, position, _ := strings.Cut(line[last+len(" request "):len(line)-1], " at ")
+		e := executed{request: idOf(request), position: idOf(position)}
 		t.sessions[unquote(line[:last])] = e
 	}
 	return t

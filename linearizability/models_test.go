@@ -123,7 +123,7 @@ func TestModelsAgreeWithBruteForce(t *testing.T) {
 	for _, model := range []Model{Mutex, Queue, Counter, MultiRegister, Set, Register} {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			seeds, options := uint64(1500), CheckOptions{Workers: 1, Order: true, explain: true}
+			seeds, options := uint64(1500), CheckOptions{Workers: 1, Order: true}
 			if model == MultiRegister {
 				seeds, options.Initial = 200, literalOf("0")
 			}
@@ -212,14 +212,14 @@ func TestKafkaAnomalies(t *testing.T) {
 		},
 		"skipped 2 at offset 7": {poll("[3 1]"), poll("[20 3]"), "1 " + poll("[7 2]")},
 
-		"a consumer skipped 2 at offset 7":           {poll("[3 1] [20 3]")},
-		"went back to offset 3 after offset 7":       {poll("[3 1] [7 2]"), poll("[3 1]")},
-		"lost 2 records (1, 2)":                      {poll("[20 3]")},
-		"9 at offset 30, which was never sent":       {poll("[30 9]")},
-		"1 was sent once but is at offsets 3 and 4":  {poll("[4 1]")},
-		"offset 7 holds both 2 and 4":                {send(7, 4)},
-		"the append of record 2 at offset 7":         {send(5, 4)},
-		"a poll from offset 3 returned 4 records at": {poll("[3 1] [7 2] [20 3] [21 4]"), send(21, 4)},
+		"a consumer skipped 2 at offset 7":          {poll("[3 1] [20 3]")},
+		"went back to offset 3 after offset 7":      {poll("[3 1] [7 2]"), poll("[3 1]")},
+		"lost 2 records (1, 2)":                     {poll("[20 3]")},
+		"9 at offset 30, which was never sent":      {poll("[30 9]")},
+		"1 was sent once but is at offsets 3 and 4": {poll("[4 1]")},
+		"offset 7 holds both 2 and 4":               {send(7, 4)},
+		"the append of record 2 at offset 7":        {send(5, 4)},
+		"from offset 3 returned 4 records before":   {poll("[3 1] [7 2] [20 3] [21 4]"), send(21, 4)},
 	} {
 		r := checkText(t, sequential(append(slices.Clip(sent), more...)...), LoadOptions{},
 			CheckOptions{Order: true})
@@ -237,7 +237,7 @@ func TestAMachinesWitnessKeepsWhatExplainsTheState(t *testing.T) {
 	run := slices.Repeat([]string{"acquire nil", "release nil"}, 100)
 	r := checkText(t, sequential(append(run, "acquire nil", "1 acquire nil", "release nil")...),
 		LoadOptions{}, CheckOptions{})
-	require.Len(t, r.Witness.Operations, 2)
+	require.Len(t, r.Witness.Operations, 3, "with the release after which the acquire would fit")
 	assert.EqualValues(t, 401, r.Witness.Operations[0].Line, "the holder, not an earlier acquire")
 	assert.EqualValues(t, 403, r.Witness.First.Line)
 }

@@ -74,7 +74,7 @@ func unquote(quoted string) string {
 func idOf(text string) int64 {
 	id, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		panic("a state of names holds the id " + text)
+		panic("an encoded state holds the number " + text)
 	}
 	return id
 }

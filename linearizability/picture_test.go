@@ -43,11 +43,13 @@ func TestPictureOfAViolationShowsTheConflict(t *testing.T) {
 		`write(&#34;b&#34;)`, `read() -&gt; &#34;a&#34;`, `write(&#34;c&#34;) -&gt; ?`,
 		`<div class="name">client 1000002</div>`, "[4, 5] step", "[6, ...] step",
 		"<h1>This history is not linearizable</h1>",
-		"misses the earlier effect</p>", "smallest witness, 3 operations", "operations 1 to 5 of 5",
+		"had returned earlier</p>", "smallest witness, 3 operations", "operations 1 to 5 of 5",
 	} {
 		requireLabel(t, page, label)
 	}
 	assert.Equal(t, 2, strings.Count(page, `"box focus"`), "once in each chart")
+	assert.Equal(t, 2, strings.Count(page, `"arrow before"`))
+	assert.Equal(t, 2, strings.Count(page, `"box witness passed"`))
 	_, list, _ := strings.Cut(page, "<details open>")
 	list, _, _ = strings.Cut(list, "</details>")
 	assert.Contains(t, list, "time [2, 3] step; #2; state after it: &#34;b&#34;")
@@ -123,6 +125,7 @@ func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 		require.Greater(t, report.Partitions[0].Linearized, pictureOperationsMax)
 		page := mustDraw(t, h, report)
 		requireLabel(t, page, "undecided (out of steps)")
+		assert.Zero(t, strings.Count(page, "cannot be"), "an undecided page blames no operation")
 		assert.Equal(t, pictureOperationsMax, drawn(page))
 	})
 }

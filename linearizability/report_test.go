@@ -42,8 +42,8 @@ func TestADrainIsReportedAsOneOperation(t *testing.T) {
 	t.Parallel()
 	r := checkText(t, sequential("enqueue 1", "enqueue 2", "drain nil | [1]"), LoadOptions{},
 		CheckOptions{})
-	assert.Equal(t, "violation: process 0's drain() -> [1] (line 5 to line 6) ended although "+
-		"element 2 was left", r.Explanation())
+	assert.Equal(t, "violation: process 0's drain() -> [1] (line 5 to line 6) cannot be ordered: it "+
+		"ended although element 2 was left", r.Explanation())
 	assert.Equal(t, 3, r.Operations)
 	encoded, err := r.MarshalJSON()
 	require.NoError(t, err)
@@ -65,8 +65,8 @@ func TestTheSentenceDescribesTheFirstConflict(t *testing.T) {
 	for want, text := range map[string]string{
 		"found the queue empty": sequential(
 			"enqueue 1", "enqueue 2", "dequeue nil", "enqueue 4", "dequeue nil | 4"),
-		"(line 3 to line 4) was called": sequential("write 1", "read nil", "read nil | 9"),
-		"the earlier result shows the later effect": sequential(
+		"(line 3 to line 4) cannot be": sequential("write 1", "read nil", "read nil | 9"),
+		"after process 0's write(1) (line 3 to line 4)": sequential(
 			"read nil | 1", "write 1", "read nil | 9"),
 	} {
 		assert.Contains(t, checkText(t, text, LoadOptions{}, CheckOptions{}).Explanation(), want)
@@ -82,8 +82,8 @@ func TestACounterReadOutsideItsBoundsNeedsNoSearch(t *testing.T) {
 	for _, value := range []string{"-888", "944"} {
 		r := checkText(t, text+sequential("read nil | "+value), LoadOptions{},
 			CheckOptions{StepsMax: 1000, Initial: literalOf("10")})
-		assert.Equal(t, "violation: a read returned "+value+" (line 65 to line 66), but the adds "+
-			"allow only -887 to 943", r.Explanation())
+		assert.Contains(t, r.Explanation(), "(line 65 to line 66) cannot be ordered: a read returned "+
+			value+", but the adds allow only -887 to 943")
 	}
 }
 

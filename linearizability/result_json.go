@@ -18,10 +18,17 @@ type (
 		Nemesis     int            `json:"nemesis_events"`
 		Notes       []string       `json:"notes,omitempty"`
 		First       *jsonOperation `json:"first,omitempty"`
+		Conflict    *jsonConflict  `json:"conflict,omitempty"`
 		Witness     *jsonWitness   `json:"witness,omitempty"`
 		Order       []jsonOrder    `json:"order,omitempty"`
 		// Unordered counts the keys that are linearizable and missing from Order.
 		Unordered int `json:"keys_without_order,omitempty"`
+	}
+	jsonConflict struct {
+		Kind    string         `json:"kind"`
+		First   *jsonOperation `json:"first,omitempty"`
+		Second  *jsonOperation `json:"second"`
+		Widened string         `json:"widened,omitempty"`
 	}
 	jsonWitness struct {
 		Key        string           `json:"key"`
@@ -61,16 +68,15 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 		Explanation: r.Explanation(), Counts: s.Counts, Nemesis: len(s.Faults), Notes: r.Notes,
 	}
 	if w := r.Witness; w != nil {
+		words := r.wording()
 		out.Witness = &jsonWitness{Key: w.Key, Minimal: w.Minimal, Start: w.Start}
 		for i := range w.Short {
-			out.Witness.Short = append(out.Witness.Short, s.jsonOperation(&w.Short[i]))
+			out.Witness.Short = append(out.Witness.Short, words.jsonOperation(&w.Short[i]))
 		}
 		for _, o := range w.pointers() {
-			out.Witness.Operations = append(out.Witness.Operations, s.jsonOperation(o))
+			out.Witness.Operations = append(out.Witness.Operations, words.jsonOperation(o))
 		}
-		if w.First != nil {
-			out.First = s.jsonOperation(w.First)
-		}
+		out.First, out.Conflict = words.jsonOperation(w.First), words.jsonConflict(w.Conflict)
 	}
 	for _, p := range r.Partitions {
 		if r.Verdict != Linearizable {
@@ -96,10 +102,28 @@ func (s *Source) jsonPlace(o *Operation) jsonPlace {
 	return jsonPlace{Client: o.Client, ID: o.ID, Line: o.Line}
 }
 
-func (s *Source) jsonOperation(o *Operation) *jsonOperation {
+func (words wording) jsonConflict(c *Conflict) *jsonConflict {
+	if c == nil {
+		return nil
+	}
+	out := &jsonConflict{
+		Kind:   enumName("conflict_kind", c.Kind, "stale", "early", "answers", "order", "impossible"),
+		Second: words.jsonOperation(c.Second),
+	}
+	if c.First != nil {
+		out.First, out.Widened = words.jsonOperation(c.First), "second"
+		if c.Widened == c.First {
+			out.Widened = "first"
+		}
+	}
+	return out
+}
+
+func (words wording) jsonOperation(o *Operation) *jsonOperation {
+	s := words.Source
 	out := &jsonOperation{
 		jsonPlace: s.jsonPlace(o), ReturnLine: o.ReturnLine,
-		Process: s.names[o.Client], Kind: o.Kind, Call: o.Call, Text: s.describe(o),
+		Process: s.names[o.Client], Kind: o.Kind, Call: o.Call, Text: words.describe(o),
 	}
 	if !o.Open {
 		out.Return = &o.Return

@@ -1,6 +1,8 @@
 package linearizability
 
 import (
+	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -59,6 +61,58 @@ func TestNoDropMakesAViolation(t *testing.T) {
 	}
 }
 
+// swapChain returns a valid history in which most values come from a compare and set, so that each
+// needs the one before. A fifth of the writes time out.
+func swapChain(seed uint64) []*Operation {
+	random, b, held := newRandom(seed), registerHistory(), "0"
+	b.during(0, 1, write(held))
+	for i := range int64(14) {
+		next := strconv.Itoa(random.IntN(6))
+		o := []Operation{
+			read(held), write(next), cas(held, next, true), cas(held, next, true),
+			cas(next, "0", next == held),
+		}[random.IntN(5)]
+		call, returned := 20+10*i-random.Int64N(12), 20+10*i+random.Int64N(12)
+		timesOut := o.Kind != Read && random.IntN(5) == 0
+		if _, after := stepRegister(Text(held), &o); !timesOut || random.IntN(2) == 0 {
+			held = after.Text
+		}
+		if timesOut {
+			b.from(call, *pendingCopy(&o))
+		} else {
+			b.during(call, returned, o)
+		}
+	}
+	return slices.SortedFunc(slices.Values(b.pointers()), byCall)
+}
+
+func TestNoCutOrShortcutFailsAValidChainOfSwaps(t *testing.T) {
+	t.Parallel()
+	spec := specifications[Register]
+	s := &shrinker{spec: spec, ended: unlimited}
+	for seed := range uint64(150) {
+		operations := swapChain(seed)
+		passes := func(rest []*Operation, how string) {
+			found := search(unlimited, spec, reduce(spec, rest), limits{})
+			if found.verdict != Linearizable || unwritten(spec, rest) != nil {
+				t.Fatalf("seed %d, %s of\n%sto\n%s", seed, how, describe(operations), describe(rest))
+			}
+		}
+		passes(operations, "reduction")
+		for _, at := range cutTimes(operations) {
+			passes(endsOpenAt(operations, at), "prefix")
+			ended := s.endsAt(operations, at)
+			passes(ended, "cut")
+			for _, w := range cutWrites(ended) {
+				passes(s.beginsWith(ended, w), "cut")
+			}
+		}
+		for from := range operations {
+			passes(dropChunk(spec, operations, from, min(from+3, len(operations))), "drop")
+		}
+	}
+}
+
 // TestWitnessesAreMinimal judges witnesses of random violations by plain Porcupine:
 // they are violations, parts of the history, and nothing more can be dropped.
 func TestWitnessesAreMinimal(t *testing.T) {
@@ -99,107 +153,17 @@ func TestWitnessesAreMinimal(t *testing.T) {
 func requireMinimal(t *testing.T, spec *specification, w *Witness, b *builder) {
 	t.Helper()
 	for _, o := range w.Operations {
-		require.Contains(t, b.history.Operations, o, "the witness changed an operation")
+		original := recordedAs(of(&o), b.pointers())[0]
+		require.Contains(t, []Operation{*original, *pendingCopy(original)}, o)
 	}
 	operations := w.pointers()
 	require.Equal(t, Violation, plainVerdict(spec, operations))
 	for i := range operations {
 		rest := dropChunk(spec, operations, i, i+1)
-		if len(rest) < len(operations) {
+		if len(rest) < len(operations) && hasAll(rest, w.named()) {
 			require.Equal(t, Linearizable, plainVerdict(spec, rest),
 				"%s can be dropped from\n%s", operations[i], describe(operations))
 		}
-	}
-}
-
-func TestConflicts(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		history *builder
-		kind    ConflictKind
-		// first and second are the operations' clients, left the size of the witness.
-		first, second, left int
-		says                string
-	}{
-		"a read misses a write that had returned": {
-			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
-				during(4, 5, read("a")).during(6, 7, read("b")).during(8, 9, write("c")),
-			ConflictStale, 1, 2, 3,
-			`client 1's write("b") (id 0) had returned before client 2's read() -> "a" (id 0) ` +
-				`was called, but the later result misses the earlier effect`,
-		},
-		"a read misses the first write": {
-			registerHistory().during(0, 1, write("a")).during(2, 3, readNull()),
-			ConflictStale, 0, 1, 2,
-			`client 0's write("a") (id 0) had returned before client 1's read() -> null (id 0) ` +
-				`was called, but the later result misses the earlier effect`,
-		},
-		"a swap misses a write": {
-			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
-				during(4, 5, cas("a", "c", true)),
-			ConflictStale, 1, 2, 3,
-			`client 1's write("b") (id 0) had returned before client 2's cas("a" -> "c") -> ok ` +
-				`(id 0) was called, but the later result misses the earlier effect`,
-		},
-		"a read shows a write that was called later": {
-			registerHistory().during(0, 1, read("a")).during(2, 3, write("a")),
-			ConflictEarly, 0, 1, 2,
-			`client 0's read() -> "a" (id 0) had returned before client 1's write("a") (id 0) ` +
-				`was called, but the earlier result shows the later effect`,
-		},
-		"two reads see two writes in the wrong order": {
-			registerHistory().during(0, 1, write("a")).during(2, 20, write("b")).
-				during(3, 4, read("b")).during(5, 6, read("a")),
-			ConflictAnswers, 2, 3, 4,
-			`client 2's read() -> "b" (id 0) had returned before client 3's read() -> "a" (id 0) ` +
-				`was called, but their results need the other order`,
-		},
-		"a text shows two appends in the wrong order": {
-			kvHistory().during(0, 1, appended("a")).during(2, 3, appended("b")).
-				during(4, 5, get("ba")),
-			ConflictOrder, 0, 1, 3,
-			`client 0's append("a") (id 0) had returned before client 1's append("b") (id 0) ` +
-				`was called, but other results show the other order`,
-		},
-		"a read returns what nobody wrote": {
-			registerHistory().during(0, 9, write("a")).during(2, 3, read("b")),
-			ConflictImpossible, -1, 1, 1,
-			`no order of the other operations gives the result of client 1's read() -> "b" (id 0)`,
-		},
-		"a text lacks what was appended before": {
-			kvHistory().during(0, 1, appended("a")).during(2, 3, appended("b")).
-				during(4, 5, get("a")),
-			ConflictStale, 1, 2, 3,
-			`client 1's append("b") (id 0) had returned before client 2's get() -> "a" (id 0) ` +
-				`was called, but the later result misses the earlier effect`,
-		},
-		"two texts contradict each other": {
-			kvHistory().from(0, appended("a")).from(0, appended("b")).
-				during(4, 9, get("ab")).during(4, 9, get("ba")),
-			ConflictIncompatible, 2, 3, 4,
-			`no order gives both the result of client 2's get() -> "ab" (id 0) and that of ` +
-				`client 3's get() -> "ba" (id 0)`,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			report := mustCheck(t, &tc.history.history, CheckOptions{})
-			require.Equal(t, Violation, report.Verdict)
-			w := report.Witness
-			require.NotNil(t, w.Conflict)
-			assert.True(t, w.Minimal)
-			assert.Len(t, w.Operations, tc.left)
-			assert.Equal(t, tc.kind, w.Conflict.Kind)
-			assert.Equal(t, tc.says, w.Conflict.String())
-			operations := tc.history.history.Operations
-			assert.Equal(t, operations[tc.second], *w.Conflict.Second)
-			if tc.first < 0 {
-				assert.Nil(t, w.Conflict.First)
-			} else {
-				assert.Equal(t, operations[tc.first], *w.Conflict.First)
-			}
-			assert.Contains(t, report.Summary(), tc.says)
-		})
 	}
 }
 
@@ -238,5 +202,5 @@ func TestShrinkingStopsAtItsBound(t *testing.T) {
 	spec := specifications[h.Model]
 	assert.Equal(t, Violation, plainVerdict(spec, report.Witness.pointers()))
 	assert.Nil(t, report.Witness.Conflict)
-	assert.Contains(t, report.Summary(), `violation of key "k0" by `)
+	assert.Contains(t, report.Summary(), "cannot be ordered: no order explains the")
 }

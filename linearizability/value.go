@@ -52,7 +52,7 @@ func parsedValue(v Value) edn.Value {
 }
 
 // brief shows a value within a sentence.
-func brief(v Value) string { return shorten(v.String()) }
+func brief(v Value) string { return wording{}.short(v).String() }
 
 func shorten(text string) string {
 	const longest = 80

@@ -40,9 +40,9 @@ func TestSampleHistoriesGetTheirReports(t *testing.T) {
 		"txn-output-omits-writes-passes.jsonl": `^violation`,
 		"txn-output-only-reads-fails.jsonl":    `^linearizable`,
 		"kafka-offset-as-string.edn":           `^refused.*:2: expected a whole number from 0`,
-		"unique-ids-duplicate.edn":             `^violation: the id 1 was generated twice`,
+		"unique-ids-duplicate.edn":             `ordered: the id 1 was generated twice`,
 		"kafka-polls-all-empty.edn":            `^linearizable.*no poll returned a record`,
-		"broadcast-late-not-lost.edn":          `^violation: element 1 is late.*the reads converge`,
+		"broadcast-late-not-lost.edn":          `ordered: element 1 is late.*the reads converge`,
 		"counter-converges.edn":                `^violation.*the final read is right`,
 		"read-of-failed-write.edn":             `^violation.*write\(8\) \(line 3 to line 4\), which`,
 		"keys-start-with-old-values.edn":       `^violation.*--initial-unknown .* is linearizable`,
@@ -146,9 +146,9 @@ func TestNotesTellLateFromLost(t *testing.T) {
 	t.Parallel()
 	const stale = "read nil | []"
 	requireReports(t, map[string]string{
-		sequential("add 1", stale, "read nil | [1]"): `^violation: element 1 is late.*reads converge`,
-		sequential("add 1", stale):                   `^violation: lost element 1.*do not converge`,
-		sequential("add 1", stale) + "1 :invoke :read nil\n1 :ok :read [1]\n": `^violation: element 1 ` +
+		sequential("add 1", stale, "read nil | [1]"): `ordered: element 1 is late.*reads converge`,
+		sequential("add 1", stale):                   `ordered: lost element 1.*do not converge`,
+		sequential("add 1", stale) + "1 :invoke :read nil\n1 :ok :read [1]\n": `ordered: element 1 ` +
 			`never reaches process 0.*do not converge`,
 		sequential("add 1", stale, "add 2"): `cannot be judged`,
 		sequential("add 1", stale, "add 2", "read nil | [1]"): `1 is late.*lost element 2.*` +
@@ -156,7 +156,7 @@ func TestNotesTellLateFromLost(t *testing.T) {
 		sequential("add 2", "read nil | 0", "read nil | 1"): `returned 1, but .* adds give 2`,
 		// The first read that cannot be ordered lacks an element that only another read has seen.
 		"0 :invoke :add 1\n1 :invoke :read nil\n1 :ok :read [1]\n1 :invoke :read nil\n1 :ok :read []\n" +
-			"0 :ok :add 1\n" + sequential(stale, "read nil | [1]"): `^violation: a read lacks 1.*converge`,
+			"0 :ok :add 1\n" + sequential(stale, "read nil | [1]"): `ordered: a read lacks 1.*converge`,
 	})
 }
 

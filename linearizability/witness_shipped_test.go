@@ -41,7 +41,7 @@ func TestWitnessesOfShippedViolationsAreSmall(t *testing.T) {
 			spec := specifications[h.Model]
 			assert.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 			require.NotNil(t, w.Conflict)
-			assert.Equal(t, ConflictStale, w.Conflict.Kind)
+			assert.Equal(t, w.First, w.Conflict.Widened)
 		})
 	}
 }

@@ -186,7 +186,7 @@ func TestPlantedDefectsAreFoundAndExplained(t *testing.T) {
 	}{
 		"a stale read": {
 			[]Operation{app(7, 0, 0, 1), app(8, 1, 2, 3), poll(0, 4, 5, 7)},
-			"the append of record 8 at offset 1 returned at 3",
+			"the append of record 8 at offset 1 returned before the call",
 		},
 		"a lost append": {
 			[]Operation{app(7, 0, 0, 1), app(8, 0, 2, 3), poll(0, 4, 5, 8)},
@@ -198,7 +198,7 @@ func TestPlantedDefectsAreFoundAndExplained(t *testing.T) {
 		},
 		"reordered offsets": {
 			[]Operation{app(7, 1, 0, 1), app(8, 0, 2, 3)},
-			"the append of record 7 at offset 1 returned at 1",
+			"the append of record 7 at offset 1 returned before the call",
 		},
 		"a record that nobody sent": {
 			[]Operation{app(7, 0, 0, 1), poll(0, 4, 5, 9)},
@@ -206,7 +206,7 @@ func TestPlantedDefectsAreFoundAndExplained(t *testing.T) {
 		},
 		"a record out of the future": {
 			[]Operation{poll(0, 0, 1, 7), app(7, 0, 4, 5)},
-			"a poll from offset 0 returned at 1 and saw length 1",
+			"a poll from offset 0 saw length 1",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -247,7 +247,7 @@ func TestLongLogsAreDecidedBothWays(t *testing.T) {
 	o.Offset, o.Records = 100, nil // As if the log ended there.
 	report := swept(t, h)
 	require.Equal(t, Violation, report.Verdict)
-	assert.Contains(t, report.Reason, "at offset 100 returned at 2635, but an operation")
+	assert.Contains(t, report.Reason, "at offset 100 returned before the call of an operation")
 	assert.Equal(t, int64(100), report.Base)
 	assert.Len(t, report.Witness, 3, "an append, the poll that saw it, and the one that did not")
 	assert.True(t, report.Minimal)

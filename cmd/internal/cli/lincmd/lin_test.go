@@ -30,7 +30,7 @@ func TestHistoriesGetTheirExitStatus(t *testing.T) {
 		"nil-read-after-write.edn":        "with --nil-read unknown",
 		"register-starts-at-zero.edn":     "instead of --initial",
 		"many-timeouts-then-bad-read.edn": "smallest witness, 1 operation:",
-		"own-write-unseen-same-ms.jsonl":  "had returned before",
+		"own-write-unseen-same-ms.jsonl":  "had returned earlier",
 		"read-lacks-key.jsonl":            "confirm it with --keys field",
 		"set-one-lost.edn":                "lost element 50",
 		"history-txt.txt":                 "format jepsen-txt, model register",

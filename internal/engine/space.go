@@ -17,10 +17,19 @@ import (
 // state that the user takes). Both are called holders. Once the node is short of space, a holder
 // must give up those files (internal/runtime/replica/holders.go).
 
-// spareBytes is the free space that must remain in addition to the space for the next snapshot. The
-// log goes on growing while that snapshot is written, and a machine's database may grow by several
-// times as much as the log.
-const spareBytes = 4 * spacingMin
+// Some space must stay free beyond that for the next snapshot, because the log goes on growing
+// while the snapshot is written. That spare space follows the recent growth of the log. A node that
+// logs 100 KiB a second spares 18 MiB, and one that logs 6 MiB a second or more spares 128 MiB.
+const (
+	// spareMin has room for two more WAL files.
+	spareMin = 16 << 20
+	// spareMax has room for the commands between two snapshots, times spareFactor.
+	spareMax = spareFactor * spacingMin
+	// spareFactor allows for a machine's database, which may grow by several times as much as the log.
+	spareFactor = 4
+	// growthTicks is about the time over which the growth of the log counts as recent.
+	growthTicks = 500
+)
 
 var errBackupEnded = errors.New("this node is short of space, and has ended the backup to take a " +
 	"snapshot; take the backup faster, or at a node with more free space")
@@ -32,6 +41,10 @@ type space struct {
 	// were executed since that release.
 	released wire.Op
 	logBytes int64
+	// growth is the size of the recently logged ops. Each tick forgets a part of it. logged is the
+	// host's count of logged bytes at the last tick.
+	growth int64
+	logged uint64
 	// backup is the function that cancels the running backup. It is nil if no backup runs.
 	backup atomic.Pointer[context.CancelCauseFunc]
 	// watched is the value of the field backup at the last tick, so that a new backup is noticed.
@@ -86,8 +99,12 @@ func (e *Engine) watchSpace() {
 		s.released, s.logBytes = released, 0
 	}
 	usage := host.Usage()
+	logged := host.Counters().LoggedBytes
+	s.growth += int64(logged-s.logged) - s.growth/growthTicks
+	s.logged = logged
 	if free := e.config.FreeBytes; free != nil {
-		e.storage.SetShort(free() < usage.State+s.logBytes+spareBytes)
+		spare := min(spareMin+spareFactor*s.growth, spareMax)
+		e.storage.SetShort(free() < usage.State+s.logBytes+spare)
 	}
 	// Ask for the postponed snapshot now. The host would repeat it only after a pause, in which the
 	// disk could fill. Cover reports true if no new checkpoint is needed.

@@ -67,6 +67,25 @@ func TestNoHolderStopsACluster(t *testing.T) {
 			}
 		}
 	}
+	t.Run("small disks with room", func(t *testing.T) {
+		t.Parallel()
+		withLogs(t, func(ctx context.Context, w *world) { w.checkSmallDisksWithRoom(ctx) })
+	})
+}
+
+// checkSmallDisksWithRoom requires that no holder yields while the log grows only slowly.
+func (w *world) checkSmallDisksWithRoom(ctx context.Context) {
+	l := fetchingLibrary(ctx, w, slow)
+	l.leaveFree(120 << 20)
+	missed := l.primary.Status().Committed
+	var mostKept int64
+	for l.third.Status().Applied < missed {
+		l.primary.commit(ctx, nil)
+		mostKept = max(mostKept, l.holding(ctx).kept())
+		require.True(w.t, sleep(ctx, time.Second), "the third node does not catch up")
+	}
+	assert.Positive(w.t, mostKept, "a snapshot was due during the transfer")
+	assert.Empty(w.t, w.logs.linesWith("short of space"))
 }
 
 // withLogs runs a test on fast links, in a world that keeps its logs.
@@ -258,7 +277,7 @@ func (l library) holding(ctx context.Context) holding {
 }
 
 // leaveFree limits the disks of the first two nodes. Each is short of space once it has less than
-// 128 MiB beyond the size of its log.
+// 128 MiB beyond the size of its log, under the load of these tests.
 func (l library) leaveFree(bytes int64) {
 	l.primary.world.leaveFree(l.primary.config.Dir, bytes)
 	l.primary.world.leaveFree(l.backup.config.Dir, bytes)

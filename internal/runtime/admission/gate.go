@@ -20,6 +20,11 @@ var (
 	// to run, so the peer may be a leftover of an earlier cluster.
 	ErrNotBacked = errors.New("a node that joins, or replaces a lost disk, believes a member list " +
 		"only when a quorum of its voters runs; start the other nodes")
+	// ErrTooEarly is a cause of ErrStranger that a healthy first start can have. One of the nodes has
+	// learned the cluster's identity from a peer, and has not yet recorded enough directories to show
+	// that the other node is of that cluster.
+	ErrTooEarly = errors.New("the two nodes have never met, and one has met too few others to " +
+		"recognize its peer; if this lasts, start the other nodes")
 	// ErrNoMember refuses a peer of this cluster if one of the two nodes has been removed.
 	ErrNoMember = errors.New("one of the two nodes is no member any more")
 )
@@ -141,6 +146,9 @@ func (g *Gate) recognizeUnacquainted(m Meeting) error {
 	// recorded node 1's directory, so any log at node 2 is of this cluster.
 	mayHoldLog := own.Founded() && peer.HasMetQuorum || peer.List.Founded() && m.Own.HasMetQuorum
 	if mayHoldLog && !m.Own.Founders.Overlap(peer.Founders) {
+		if !m.Own.HasMetQuorum || !peer.HasMetQuorum {
+			return ErrTooEarly
+		}
 		return errors.New("the two nodes have never met, and the one without an identity may hold a " +
 			"log; if both are of one cluster, start the other nodes; otherwise " + strangerRemedy)
 	}

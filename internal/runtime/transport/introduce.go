@@ -192,6 +192,11 @@ func (m *Mesh) refused(conn net.Conn, peer wire.ReplicaID, reason error) error {
 		m.config.Log.Warn("this node waits for more of its peers", "replica", peer, "reason", reason)
 		return loggedError{reason}
 	}
+	if errors.Is(reason, admission.ErrTooEarly) {
+		m.config.Log.Info("a peer is not recognized yet", "replica", peer,
+			"reason", admission.ErrTooEarly)
+		return loggedError{reason}
+	}
 	m.config.Log.Error("a data directory is refused", "replica", peer,
 		"address", conn.RemoteAddr().String(), "reason", reason)
 	return loggedError{reason}

@@ -84,8 +84,10 @@ func (p *ownPartition) retryUnfinished() {
 	}
 }
 
-var errTooLate = errors.New("the member has lost the partition, so its uncommitted messages will " +
-	"come again")
+// errTooLate must hold for each cause of the loss, because a member learns of a deleted topic only
+// after it has joined again.
+var errTooLate = errors.New("the member has lost the partition, and cannot commit its messages; " +
+	"the group gets them again unless the partition was deleted")
 
 // beginSession gives the consumer a session that is in no group.
 func (g *GroupConsumer) beginSession() {

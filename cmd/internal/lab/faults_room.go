@@ -60,7 +60,7 @@ func noRoomToCatchUp(c *cluster) {
 		c.failf("%s does not log that it has no room to catch up", stuck.name)
 	}
 	c.await(stuck.name+" raises the alert", func() bool { return adminStatus(stuck).StorageFull })
-	if !c.logged("keeps no deleted messages.* replica=0", c.majority()...) {
+	if !c.logged("level=WARN .* holder=transfer replica=0", c.majority()...) {
 		c.failf("no peer logs that it has ended a transfer to %s", stuck.name)
 	}
 

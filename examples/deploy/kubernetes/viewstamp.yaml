@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: viewstamp-pods # It gives each pod a host name that outlasts the pod's address.
+  labels: {app.kubernetes.io/name: viewstamp} # A ServiceMonitor selects the Service by this label.
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # A pod becomes ready only after its peers have reached it.

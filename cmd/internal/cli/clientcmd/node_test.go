@@ -53,11 +53,13 @@ func TestSendByKeyChecksTheTopicFirstAndSkipsEmptyLines(t *testing.T) {
 	a := newNode(t).withTopic("orders")
 	a.ok("topic create shop bare --partitions 0")
 	empty := clitest.Write(t, "empty", "")
-	for _, flag := range []string{"", "--key a", "--key-separator ,"} {
+	for _, flag := range []string{"", "--key a", "--key-separator ,", "--partition 0"} {
 		assert.Regexp(t, `topic "ordres" in stream "shop": .*no topic`,
 			a.fails("send shop ordres "+flag, empty))
 		assert.Contains(t, a.fails("send shop bare "+flag, empty), "no such partition")
 	}
+	assert.Regexp(t, `topic "orders" .*no such partition: --partition is 99, expected 0 to`,
+		a.fails("send shop orders --partition 99", empty))
 
 	a.ok("send shop orders --key-separator ,", clitest.Write(t, "lines", "\ufeff\na,1\n\nb,2\r\n\r\n"))
 	assert.Equal(t, "0/0  a,1\n0/1  b,2\n", a.ok("poll shop orders"))

@@ -50,18 +50,28 @@ var errEmptyLine = errors.New("the line is empty")
 // router returns the partition of a line, given the number of lines before it.
 type router func(ctx context.Context, before int, line []byte) (client.Partition, error)
 
+// targets returns the partitions that get the lines in turn: that of --partition, or all.
+func (s *sendFlags) targets(
+	ctx context.Context, c *client.Client, stream, topic protocol.Identifier,
+) ([]client.Partition, error) {
+	all, err := c.PartitionsOf(ctx, stream, topic)
+	switch {
+	case err != nil || s.partition < 0:
+		return all, err
+	case s.partition >= int64(len(all)):
+		return nil, fmt.Errorf("%w: --partition is %d, expected 0 to %d",
+			client.StatusError(protocol.StatusPartitionNotFound), s.partition, len(all)-1)
+	}
+	return all[s.partition : s.partition+1], nil
+}
+
 func (s *sendFlags) router(
 	ctx context.Context, c *client.Client, stream, topic protocol.Identifier,
 ) (router, error) {
-	if s.partition >= 0 {
-		return func(context.Context, int, []byte) (client.Partition, error) {
-			return client.Partition{Stream: stream, Topic: topic, ID: uint32(s.partition)}, nil
-		}, nil
-	}
 	if s.key == "" && s.separator == "" {
-		all, err := c.PartitionsOf(ctx, stream, topic)
+		targets, err := s.targets(ctx, c, stream, topic)
 		return func(_ context.Context, before int, _ []byte) (client.Partition, error) {
-			return all[before%len(all)], nil
+			return targets[before%len(targets)], nil
 		}, err
 	}
 	// Any key shows whether the topic exists, so a wrong name fails before the first line arrives.

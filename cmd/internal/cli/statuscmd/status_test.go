@@ -72,7 +72,7 @@ func TestStatusShowsReleasesLinksWithoutTLSAndAWaitingLevel(t *testing.T) {
 	arguments := []string{"status", "--timeout", "1m"}
 	for replica, fields := range []string{
 		`"release": "after 0.11.0", "level_wait": {"level": 7, "nodes": [2]},
-			"peers": [{"replica": 1, "connected": true},
+			"peers": [{"replica": 1, "connected": true, "unencrypted": true, "loopback": true},
 			{"replica": 2, "connected": true, "unencrypted": true}]`,
 		`"release": "after 0.11.0", "level_wait": {"level": 7, "nodes": [0, 2]}`,
 		`"feature_level": 1`,

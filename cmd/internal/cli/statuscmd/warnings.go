@@ -24,7 +24,7 @@ func warnings(answers []answer) []string {
 		}
 		var unencrypted []int
 		for _, peer := range a.Status.Peers {
-			if peer.Unencrypted {
+			if peer.Unencrypted && !peer.Loopback {
 				unencrypted = append(unencrypted, int(peer.Replica))
 			}
 			if warning := warningAbout(peer); warning != "" {

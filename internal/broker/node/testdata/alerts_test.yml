@@ -83,3 +83,9 @@ tests:
       - expr: count(ALERTS{alertstate="firing", severity="critical"})
         eval_time: 10m
         exp_samples: [{labels: '{}', value: 1}]
+  - name: the job of the Prometheus Operator counts as a node
+    interval: 1m
+    input_series:
+      - {series: 'up{job="viewstamp-pods"}', values: 1x30}
+    alert_rule_test:
+      - {alertname: ViewstampNoNodes, eval_time: 25m, exp_alerts: []}

@@ -115,7 +115,8 @@ func explainOptions(err error, check func() error) error {
 	if badOption && refused.Outcome.Cause == nil {
 		refused.Outcome.Cause = check()
 	} else if refused.Outcome.Status == protocol.StatusTooManyPartitions {
-		refused.Outcome.Cause = fmt.Errorf("expected at most %d in a topic and %d in a cluster",
+		refused.Outcome.Cause = fmt.Errorf("expected at most %d in a topic, and no more in the cluster "+
+			"than a node has memory for; the nodes' key run.partitions_max overrides that bound, up to %d",
 			topicconfig.TopicPartitionsMax, topicconfig.PartitionsMax)
 	}
 	return err

@@ -25,8 +25,16 @@ func (k *retention) hiddenAge() uint64 {
 // that this node knows of. A revision is a metadata op that affects the partition (revision.go). A
 // primary that has admitted a request (gate.go) knows of every revision that a client has had
 // acknowledged.
+//
+// The node must have executed those revisions. It need not have finished their background work,
+// such as the start of new partitions, unless one of them has changed this partition's options.
 func (g *Group) hasCurrentOptions() bool {
-	return max(g.retention.describedAt, g.broker.meta.revisions.describedThrough.get()) >= g.floor()
+	meta := g.broker.meta
+	if wire.Op(meta.op.Load()) < g.floor() {
+		return false
+	}
+	described := max(g.retention.describedAt, meta.revisions.describedThrough.get())
+	return described >= meta.revisions.lastOptionsOf(g.id)
 }
 
 // awaitsOptions reports whether a linearizable poll must be routed again, because it might skip

@@ -69,6 +69,31 @@ func TestAPollWaitsOnlyForItsOwnExpiry(t *testing.T) {
 	}
 }
 
+func TestAPollDoesNotWaitForARevisionThatKeepsItsOptions(t *testing.T) {
+	t.Parallel()
+	for name, revise := range map[string]func(*client){
+		"permissions": func(c *client) {
+			require.Zero(t, c.do(protocol.OperationUpdatePermissions,
+				&protocol.UpdatePermissions{User: protocol.Named("ann")}))
+		},
+		"a join": func(c *client) {
+			require.Zero(t, c.do(protocol.OperationJoinGroup,
+				&protocol.GroupRef{Stream: stream, Topic: topic.Topic, Group: protocol.Named("workers")}))
+		},
+		"the same options": func(c *client) { c.update(expiresAfter("100ms")) },
+	} {
+		w, c := withSmallSegments(t, 1, expiresAfter("100ms"))
+		c.createUser("ann")
+		c.createGroup("workers")
+		c.sendAndWait(w)
+		w.processes[0].reconcileBusy = true
+		revise(c)
+		for _, code := range []protocol.Code{strictPoll, protocol.CodePoll} {
+			assert.Zero(t, c.count(code), "after %s, the poll skips the expired message", name)
+		}
+	}
+}
+
 func TestABackupDoesNotServeARangeByReplacedOptions(t *testing.T) {
 	t.Parallel()
 	w, _ := withSmallSegments(t, 3)

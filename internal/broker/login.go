@@ -6,7 +6,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -42,6 +44,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	// The version comes first, because another version may lay out the rest differently.
 	v := binary.LittleEndian.Uint32(m.Body)
 	if v < protocolMin || v>>10 > protocol.ProtocolVersion>>10 {
+		s.logRefusedVersion(v)
 		return wire.AppendEviction(nil, &wire.Eviction{
 			Client: m.Client, Reason: wire.EvictedIncompatibleProtocol,
 			ProtocolMin: protocolMin, ProtocolMax: protocol.ProtocolVersion,
@@ -106,6 +109,39 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return b.withClusterID(wire.AppendClientReply(nil, &reply)), nil
 	}
 	return wire.AppendClientReply(nil, &reply), nil
+}
+
+// refusedVersionsMax bounds the versions that a node remembers and logs, because a client can name
+// any version before its login.
+const refusedVersionsMax = 64
+
+// refusedVersions has the versions of the protocol whose refusal this boot has logged.
+type refusedVersions struct {
+	// mu guards logged.
+	mu sync.Mutex
+	// logged has the versions.
+	logged []uint32
+}
+
+// logRefusedVersion logs the first login with each version of the protocol that is not served.
+func (s *Session) logRefusedVersion(version uint32) {
+	r := &s.broker.refusedVersions
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.logged) == refusedVersionsMax || slices.Contains(r.logged, version) {
+		return
+	}
+	r.logged = append(r.logged, version)
+	s.broker.config.Log.Warn("a login is refused for its version of the protocol; use an SDK of "+
+		"Apache Iggy's release 0.9.0, such as Python's apache-iggy 0.9.0 or Rust's iggy 0.11.0",
+		"address", s.conn.address, "version", versionText(version),
+		"served", versionText(protocol.ProtocolVersion))
+}
+
+// versionText writes a version of the protocol, whose parts have 10 bits each, as in 0.11.0.
+func versionText(v uint32) string {
+	const mask = 1<<10 - 1
+	return fmt.Sprintf("%d.%d.%d", v>>20, v>>10&mask, v&mask)
 }
 
 // logout ends the client's session. It also succeeds if there is none.

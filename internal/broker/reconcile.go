@@ -74,6 +74,7 @@ func (b *Broker) applyChanges(ctx context.Context) error {
 			b.config.Log.Info("the replaced disk holds the metadata again", "groups", taken.last)
 		}
 	}
+	b.noteExcess(taken.partitions)
 	b.startsEmpty = !taken.catchingUp && len(b.postponed) == 0
 	if err := b.registerOrPostpone(&taken); err != nil {
 		return err
@@ -172,6 +173,8 @@ type groupChanges struct {
 	changes []metadata.Change
 	// op is the last executed op.
 	op wire.Op
+	// partitions is the number of partitions as of op.
+	partitions int
 	// last is the highest group that was ever created.
 	last wire.GroupID
 	// members is the list of the cluster's nodes as of op. It is nil if that list has never changed.
@@ -195,6 +198,7 @@ func (b *Broker) takeChanges(ctx context.Context) (now groupChanges, err error) 
 	err = b.meta.do(ctx, func() {
 		machine, host := b.meta.machine, b.meta.group.Host()
 		now.changes, now.op = machine.TakeChanges(), host.Sessions().Op()
+		now.partitions = machine.Partitions()
 		now.last, now.catchingUp = machine.LastGroup(), b.catchingUp()
 		now.restored, now.members = b.runtime.Restored(), host.ExecutedMembers()
 		for _, id := range b.unclaimed {

@@ -33,6 +33,8 @@ type revisions struct {
 	// pending are the groups that the op being executed revises. Only the event loop of the metadata
 	// group uses it.
 	pending []revisedGroup
+	// pendingOptions are the groups to which that op gives other options.
+	pendingOptions []wire.GroupID
 	// latest is the last revision that this node has executed.
 	latest maxRegister[wire.Op]
 	// latestGlobal is the last revision that affects every partition.
@@ -41,6 +43,10 @@ type revisions struct {
 	latestRemoval maxRegister[wire.Op]
 	// groups maps a wire.GroupID to the op of its last revision.
 	groups sync.Map
+	// options maps a wire.GroupID to the last op that has changed its topic's options.
+	options sync.Map
+	// latestRestore is the op of the last checkpoint from which the metadata was restored.
+	latestRestore maxRegister[wire.Op]
 	// announced is the highest revision that a fence has told this node of. It may not be executed
 	// here yet.
 	announced maxRegister[wire.Op]
@@ -71,11 +77,19 @@ func (r *revisions) note(group wire.GroupID, removed bool) {
 	r.pending = append(r.pending, revisedGroup{group, removed})
 }
 
+// noteOptions is like note, for an op that gives a group other options.
+func (r *revisions) noteOptions(group wire.GroupID) {
+	r.pendingOptions = append(r.pendingOptions, group)
+}
+
 // revise records the revisions of an op. It must run before the op is published as executed,
 // because a session could otherwise route a request with the new metadata, and still give it an
 // older stamp.
 func (b *Broker) revise(op wire.Op) {
 	r := &b.meta.revisions
+	for _, group := range r.pendingOptions {
+		r.options.Store(group, op)
+	}
 	for _, p := range r.pending {
 		if p.group == metadata.MetadataGroup {
 			r.latestGlobal.raise(op)
@@ -84,18 +98,25 @@ func (b *Broker) revise(op wire.Op) {
 		}
 		if p.removed {
 			r.latestRemoval.raise(op)
-			if b.Group(p.group) == nil { // Otherwise removeGroup deletes the entry.
-				r.groups.Delete(p.group)
+			if b.Group(p.group) == nil { // Otherwise removeGroup deletes the entries.
+				r.forget(p.group)
 			}
 		}
 		r.latest.raise(op)
 	}
-	r.pending = r.pending[:0]
+	r.pending, r.pendingOptions = r.pending[:0], r.pendingOptions[:0]
+}
+
+// forget deletes the entries of a deleted partition.
+func (r *revisions) forget(group wire.GroupID) {
+	r.groups.Delete(group)
+	r.options.Delete(group)
 }
 
 // restored records that the metadata was restored from a checkpoint. A checkpoint does not say
 // which of its ops were revisions, so its op counts as a revision of everything.
 func (r *revisions) restored(op wire.Op) {
+	r.latestRestore.raise(op)
 	r.latestGlobal.raise(op)
 	r.latestRemoval.raise(op)
 	r.latest.raise(op)
@@ -107,6 +128,14 @@ func (r *revisions) lastOf(group wire.GroupID) wire.Op {
 	last, _ := r.groups.Load(group)
 	op, _ := last.(wire.Op)
 	return max(op, r.latestGlobal.get())
+}
+
+// lastOptionsOf returns the last op that this node has executed and that may have changed the
+// options of a group.
+func (r *revisions) lastOptionsOf(group wire.GroupID) wire.Op {
+	last, _ := r.options.Load(group)
+	op, _ := last.(wire.Op)
+	return max(op, r.latestRestore.get())
 }
 
 // floor returns the lowest stamp that a request to this partition may have. That is at least the

@@ -36,11 +36,12 @@ type Machine struct {
 	iggy      bool
 	handovers map[Cursor]Handover
 
-	// feed tracks the changes for TakeChanges. figures and revised are the callbacks from SetFigures
-	// and OnRevise. None of the three is part of the replicated state.
-	feed    feed
-	figures Figures
-	revised func(group wire.GroupID, removed bool)
+	// feed tracks the changes for TakeChanges. figures, revised and newOptions are the callbacks from
+	// SetFigures, OnRevise and OnNewOptions. None of them is part of the replicated state.
+	feed       feed
+	figures    Figures
+	revised    func(group wire.GroupID, removed bool)
+	newOptions func(group wire.GroupID)
 
 	// results caches the results without a payload that Execute has returned. requests holds reused
 	// values to decode into. Neither is part of the state.

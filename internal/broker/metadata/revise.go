@@ -10,6 +10,19 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // creation of a consumer group for which the topic keeps unread messages.
 func (m *Machine) OnRevise(revised func(group wire.GroupID, removed bool)) { m.revised = revised }
 
+// OnNewOptions sets a function that the machine calls while it executes an op, for each partition
+// whose topic gets other options. Such an op is also reported to the function of OnRevise.
+func (m *Machine) OnNewOptions(changed func(group wire.GroupID)) { m.newOptions = changed }
+
+func (m *Machine) reportNewOptions(t *topic) {
+	if m.newOptions == nil {
+		return
+	}
+	for _, p := range t.partitions {
+		m.newOptions(p.group)
+	}
+}
+
 func (m *Machine) revise(group wire.GroupID, removed bool) {
 	if m.revised != nil {
 		m.revised(group, removed)

@@ -124,6 +124,9 @@ func (m *Machine) updateTopic(t *topic, name string, changed []protocol.Option) 
 		return protocol.StatusInvalidFormat
 	}
 	t.stream.topics.rename(t, name)
+	if options != t.options {
+		m.reportNewOptions(t)
+	}
 	t.given, t.options = given, options
 	m.touchTopic(t)
 	return protocol.StatusOK

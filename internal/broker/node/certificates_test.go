@@ -84,8 +84,9 @@ func TestAnExpiredCertificateForClientsFailsBothProbesUntilAReload(t *testing.T)
 	t.Parallel()
 	c := newCertified(t)
 	c.issue(c.root, 3*time.Second, loopback)
-	for range 2 { // It expires while the node runs, and has expired at the second start.
+	for start := range 2 { // It expires while the node runs, and has expired at the second start.
 		c.serve()
+		assert.True(t, start == 0 || c.status(0).ClientsLockedOut, "the first probe knows it")
 		c.eventually("the probes fail", func() bool {
 			s := c.status(0)
 			return s.ClientsLockedOut && s.Groups[0].Ready
@@ -236,6 +237,7 @@ func TestStatusNamesLinksWithoutTLSAndTheMembersThatALevelAwaits(t *testing.T) {
 	})
 	peers := p.status(0).Peers
 	assert.Equal(t, []bool{true, false}, []bool{peers[0].Unencrypted, peers[1].Unencrypted})
+	assert.True(t, peers[0].Loopback)
 	p.serveHere(2, "cluster.key=")
 	p.eventually("the level is enabled", func() bool { return p.status(0).LevelWait == nil })
 }

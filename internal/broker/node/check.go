@@ -11,6 +11,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/credentials"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
@@ -170,6 +172,7 @@ func (c *Config) checkRanges() error {
 		inRange("batches.queue", c.Batches.Queue, 1, 1<<20),
 		inRange("batches.requests", c.Batches.Requests, 1, 1<<16),
 		inRange("monitor.partitions_max", c.Monitor.PartitionsMax, 0, 1<<20),
+		inRange("run.partitions_max", c.Run.PartitionsMax, 0, topicconfig.PartitionsMax),
 		inRange("run.shards", c.Run.Shards, 0, 1024),
 		inRange("mesh.queue_bytes", c.Mesh.QueueBytes, 1<<20, 64<<30),
 		inRange("clients.request_max", c.Clients.RequestMax, 4096, wire.MaxBodyBytes),
@@ -215,7 +218,16 @@ func (c *Config) keys() (key, accepted []byte, err error) {
 }
 
 func (c *Config) rootPassword() (string, error) {
-	return orFile("users.root_password_file", c.Users.RootPassword, c.Users.RootPasswordFile)
+	key, file := "users.root_password", c.Users.RootPasswordFile
+	if file != "" {
+		key += "_file"
+	}
+	password, err := orFile(key, c.Users.RootPassword, file)
+	if len(password) > credentials.PasswordMaxBytes {
+		return "", invalidKey(key, fmt.Sprintf("a password of %d bytes", len(password)),
+			fmt.Sprint("at most ", credentials.PasswordMaxBytes))
+	}
+	return password, err
 }
 
 func orFile(key, secret, file string) (string, error) {

@@ -157,6 +157,9 @@ type RunConfig struct {
 	Shutdown Duration `toml:"shutdown"`
 	// Memory sizes the queues for messages, so that together they take less than this.
 	Memory Size `toml:"memory"`
+	// PartitionsMax is the most partitions that the node admits. Zero derives it from the memory that
+	// the process may use.
+	PartitionsMax int `toml:"partitions_max"`
 }
 
 // LogConfig configures the node's log messages.

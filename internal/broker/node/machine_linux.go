@@ -107,3 +107,10 @@ func descriptorLimit() int {
 	}
 	return int(min(limit.Cur, 1<<30))
 }
+
+// dataLimit returns the most bytes of data that the process may have, as set by ulimit -d.
+func dataLimit() (uint64, error) {
+	var limit syscall.Rlimit
+	err := syscall.Getrlimit(syscall.RLIMIT_DATA, &limit)
+	return limit.Cur, err
+}

@@ -23,3 +23,5 @@ func openNameless(string) *os.File { return nil }
 func allocate(*os.File, int64) (int64, error) { return 0, errors.ErrUnsupported }
 
 func descriptorLimit() int { return 0 }
+
+func dataLimit() (uint64, error) { return 0, errors.ErrUnsupported }

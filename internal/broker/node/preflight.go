@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +12,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 	"github.com/viewstamp/viewstamp/internal/runtime/system"
-	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
-	"github.com/viewstamp/viewstamp/internal/runtime/transport"
 )
 
 // An operator wants to find a mistake in a configuration before stopping the node. This file runs
@@ -36,13 +33,9 @@ func Preflight(ctx context.Context, config Config) (warnings []string, err error
 	if config.Cluster.Join == "" {
 		own = members.Address(config.Replicas[config.Cluster.Replica])
 	}
-	n.meshTLS.host, _, _ = net.SplitHostPort(own.Mesh) // The configuration has been checked.
-	mesh, err := n.readSecrets()
+	loaded, err := n.loadSettings(own)
 	if err != nil {
 		return nil, err
-	}
-	if err := tracefile.Check(config.Trace.File); err != nil {
-		return nil, fmt.Errorf("trace.file: %w", err)
 	}
 	listening, err := config.checkPorts(own, found.Running)
 	if err != nil {
@@ -53,10 +46,10 @@ func Preflight(ctx context.Context, config Config) (warnings []string, err error
 	if isNew {
 		return append(warnings, "data_dir is empty, so the node would wait until it is a member"), nil
 	}
-	if err := found.CheckSecurity(listening, mesh.Authenticates()); err != nil {
+	if err := found.CheckSecurity(listening, loaded.mesh.Authenticates()); err != nil {
 		return nil, err
 	}
-	return append(warnings, found.TryPeers(ctx, mesh)...), nil
+	return append(warnings, found.TryPeers(ctx, loaded.mesh)...), nil
 }
 
 // checkDirectory checks the data directory. isNew reports that the node has cluster.join and an
@@ -77,18 +70,6 @@ func (n *Node) checkDirectory(ctx context.Context) (found process.Checked, isNew
 		found, err = process.Check(n.processConfig(id, nil))
 	}
 	return found, false, err
-}
-
-// readSecrets reads all keys, passwords and certificates. It returns those of the mesh.
-func (n *Node) readSecrets() (transport.MeshConfig, error) {
-	c := &n.config
-	_, passwordErr := c.rootPassword()
-	key, accepted, keyErr := c.keys()
-	meshTLS, meshErr := n.meshTLS.open("mesh", c.Mesh.TLS)
-	_, clientsErr := n.clientTLS.open("clients", c.Clients.TLS.TLSConfig)
-	return transport.MeshConfig{
-		Key: key, AcceptedKey: accepted, ServerTLS: meshTLS, ClientTLS: n.meshTLS.config(),
-	}, cmp.Or(passwordErr, keyErr, meshErr, clientsErr)
 }
 
 // checkPorts binds each of the node's ports for a moment, and returns the address for traffic

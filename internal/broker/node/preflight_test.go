@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,6 +48,8 @@ func TestPreflightAgreesWithAStartAndChangesNothing(t *testing.T) {
 		"remove the keys of":       {"clients.tls.certificate=" + missing},
 		"more than 4 MiB":          {"clients.tls.authority=/dev/zero"},
 		"trace.file":               {"trace.file=" + missing},
+		"create /proc/trace":       {"trace.file=/proc/trace"},
+		"a password of 256 bytes":  {"users.root_password=" + strings.Repeat("p", 256)},
 		"notes.txt":                {"trace.file=" + notes},
 		"listen.client":            {"listen.client=192.0.2.1:7101"},
 		"listen.admin":             {"listen.admin=" + c.clients[0]},

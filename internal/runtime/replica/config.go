@@ -60,6 +60,9 @@ type Config struct {
 	// Grows reports whether an operation adds data, so that it is refused when disk [Space] is not
 	// ample. If Grows is nil, no operation is refused for that reason.
 	Grows func(wire.Operation) bool
+	// Admit, if it is set, sees each request that a primary is about to add to its log, but no
+	// repetition that the client table answers. A status other than 0 refuses the request.
+	Admit func(*wire.Request) (status uint32)
 	// Log receives messages for the operator. If it is nil, they are discarded.
 	Log *slog.Logger
 }

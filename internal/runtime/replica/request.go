@@ -76,6 +76,12 @@ func (h *Host) Request(m *wire.Request) {
 	case len(m.Body) > h.storage.bodyMax():
 		h.refuse(replyTo(m), RefuseTooLarge)
 	default:
+		if admit := h.config.Admit; admit != nil {
+			if status := admit(m); status != 0 {
+				h.send(replyTo(m), status)
+				return
+			}
+		}
 		stamped := *m
 		stamped.Timestamp = h.clock.Now()
 		stamped.Cluster, stamped.Group = h.storage.options.Cluster, h.config.Group

@@ -95,16 +95,15 @@ func (f *file) unlock() error {
 	return lock.Close()
 }
 
-// Check returns an error if a recording could not begin at a path: the folder is missing, or the
-// file is not writable or is no trace. It changes nothing, and accepts an empty path.
+// Check returns an error if a recording could not begin at a path: the file cannot be created, is
+// not writable, or is no trace. It leaves nothing changed, and accepts an empty path.
 func Check(path string) error {
 	if path == "" {
 		return nil
 	}
 	writable, err := os.OpenFile(path, os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
-		_, err = os.Stat(filepath.Dir(path))
-		return err
+		return checkCreation(path)
 	}
 	if err != nil {
 		return err
@@ -118,6 +117,18 @@ func Check(path string) error {
 		return nil // A recording replaces a header that a crash has cut off.
 	}
 	return err
+}
+
+// checkCreation creates and removes a file beside path. Permissions alone do not show whether that
+// works: not even root can create a file in /proc.
+func checkCreation(path string) error {
+	probe, err := os.CreateTemp(filepath.Dir(path), ".check")
+	if failed, is := errors.AsType[*fs.PathError](err); is {
+		return &fs.PathError{Op: "create", Path: path, Err: failed.Err}
+	} else if err != nil {
+		return err
+	}
+	return multierr.Combine(probe.Close(), os.Remove(probe.Name()))
 }
 
 func readHeader(path string) (traces.Header, error) {

@@ -136,7 +136,7 @@ func TestCorruptSnapshotIsRefusedAtTheBoot(t *testing.T) {
 	require.NoError(t, os.WriteFile(files[len(files)-1], []byte(`{"Count":7}`+"\n"), 0o600))
 	_, err = replicate.Open(c.configs[0], newCounter)
 	require.ErrorContains(t, err, "fails its checksum")
-	require.ErrorContains(t, err, "LostDisk")
+	require.ErrorContains(t, err, "call Join")
 }
 
 func TestBlockedLogStopsNoNode(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -29,6 +30,39 @@ func rowsAt(c *cluster[onDisk], i int) (rows int) {
 	c.t.Helper()
 	c.read(i, func(d onDisk) { rows = d.Count })
 	return rows
+}
+
+// slowRestore is a machine whose Restore calls a function first.
+type slowRestore struct {
+	onDisk
+	before func()
+}
+
+func (m slowRestore) Restore(r io.Reader) error {
+	m.before()
+	return m.onDisk.Restore(r)
+}
+
+func TestCloseDuringTheFirstRestoreReportsNoFailure(t *testing.T) {
+	t.Parallel()
+	c := started(t, 1, func() replicate.Durable { return existing().open() })
+	c.submit(0, "")
+	files, begun, closing := &volume{}, make(chan struct{}), make(chan struct{})
+	pause := sync.OnceFunc(func() {
+		close(begun)
+		<-closing
+		time.Sleep(time.Second / 2) //nolint:forbidigo // Close goes on until it needs the machine.
+	})
+	add := func(address string) error { // The node cannot become a voter before Close.
+		go func() { _ = c.nodes[0].AddMember(c.ctx, address) }()
+		return nil
+	}
+	i := c.join(0, func() replicate.Durable { return slowRestore{files.open(), pause} }, add)
+	<-begun
+	close(closing)
+	require.NoError(t, c.nodes[i].Close())
+	c.open(i, func() replicate.Durable { return files.open() })
+	assert.Equal(t, "1002", c.submit(i, ""))
 }
 
 func TestAddedNodeGetsTheRowsOfAnExistingDatabase(t *testing.T) {
@@ -390,10 +424,23 @@ func TestDiskThatIsReplacedBeforeTheFirstCommandGetsTheFirstState(t *testing.T) 
 	assert.Equal(t, 1000, rowsAt(c, 2))
 }
 
-// Import sees no Durable, so the new log begins at op 1. The snapshot still has an old index.
-func TestIndexThatImportHasNotSeenIsRefusedAtEachStart(t *testing.T) {
+func TestIndexesRiseAcrossAnImportThatHasNotSeenThem(t *testing.T) {
 	t.Parallel()
 	file, source := filepath.Join(t.TempDir(), "backup"), &volume{ledger: ledger{Index: 50_000_000}}
+	require.NoError(t, replicate.Import(struct{ replicate.Machine }{source.open()}, file))
+	c, files := restored[onDisk](t, 1, file), &volume{}
+	for _, count := range []string{"1", "2"} {
+		c.open(0, files.open)
+		assert.Equal(t, count, c.submit(0, ""))
+		assert.Greater(t, files.copy().Index, uint64(1)<<48)
+		c.closeAll()
+	}
+}
+
+// Import sees no Durable, so the new log begins at op 2^32. The snapshot has a higher index.
+func TestIndexThatImportHasNotSeenIsRefusedAtEachStart(t *testing.T) {
+	t.Parallel()
+	file, source := filepath.Join(t.TempDir(), "backup"), &volume{ledger: ledger{Index: 1 << 50}}
 	require.NoError(t, replicate.Import(struct{ replicate.Machine }{source.open()}, file))
 	config, files := restored[onDisk](t, 1, file).configs[0], &volume{}
 	for range 2 {

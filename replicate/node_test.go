@@ -108,6 +108,7 @@ func TestErrorsTellWhetherTheCommandWasApplied(t *testing.T) {
 	})
 	node := c.nodes[0]
 	_, err := node.Submit(c.ctx, make([]byte, replicate.MaxBytes+1))
+	require.ErrorIs(t, err, replicate.ErrTooLarge)
 	require.ErrorIs(t, err, replicate.ErrNotApplied)
 
 	ctx, cancel := context.WithCancel(c.ctx)

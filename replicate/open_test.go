@@ -55,7 +55,7 @@ func TestFormatIsADeliberateStep(t *testing.T) {
 	_, err := replicate.Open(config, newCounter)
 	require.ErrorIs(t, err, replicate.ErrNotFormatted)
 	require.ErrorContains(t, replicate.Format(config, "old"), `the origin is "old"`)
-	require.ErrorContains(t, replicate.Format(config, replicate.LostDisk), "the only replica")
+	require.ErrorContains(t, replicate.Format(config, replicate.LostDisk), "join them (Join)")
 	require.NoError(t, replicate.Format(config, replicate.NewCluster))
 	require.ErrorIs(t, replicate.Format(config, replicate.NewCluster), replicate.ErrFormatted)
 }

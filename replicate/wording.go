@@ -14,11 +14,13 @@ const samePeers = "; Config.Peers must list the same nodes in the same order on 
 // the viewstamp server. It replaces the server's commands and settings with the library's functions
 // and Config fields. A test searches those packages for messages that this list misses.
 var libraryWords = strings.NewReplacer(
-	"'viewstamp format --replace'", "Format and LostDisk",
+	"'viewstamp format --replace'", "Join",
+	"'viewstamp member address'", "MoveMember",
+	"(cluster.join)", "(Join)",
 	"'viewstamp format'", "Format",
 	"'viewstamp backup create'", "Node.Backup or Recover",
 	"'viewstamp rebuild'", "Recover",
-	"(format --replace)", "(Format with LostDisk)",
+	"(format --replace)", "(Join)",
 	"format them without --replace", "call Format with NewCluster",
 	"'viewstamp give-up --help'", "'After a lost quorum' in docs/how-to/run-the-library.md",
 	"the firewall of its mesh port", "its address in this node's Config.Peers, and its firewall",
@@ -34,7 +36,7 @@ var libraryWords = strings.NewReplacer(
 
 // advisesErasing matches a text that, after libraryWords was applied, tells the operator to replace
 // a disk.
-var advisesErasing = regexp.MustCompile(`LostDisk|the old directory`)
+var advisesErasing = regexp.MustCompile(`directory with Join|Join with an empty|the old directory`)
 
 // rewordText applies libraryWords to a text. If the text advises erasing a directory, it appends
 // the condition under which that is safe.

@@ -40,7 +40,8 @@ func TestNoMessageSpeaksOfTheServerOrAdvisesErasingWithoutACondition(t *testing.
 	require.NoError(t, err)
 	servers := regexp.MustCompile(`'viewstamp|viewstamp [a-z-]+ --|[ (]--[a-z]|data_dir\W|` +
 		`the server |\b(cluster|mesh|listen|storage)\.[a-z]|mesh (address|port)`)
-	erases := regexp.MustCompile(`LostDisk|empty (the|this|its) directory|empty it\b`)
+	erases := regexp.MustCompile(`Join with an empty|directory with Join|` +
+		`empty (the|this|its) directory|empty it\b`)
 	conditions := `only while enough other nodes|if this node has lost its disk|add the node again`
 	found := 0
 	for name := range strings.Lines(string(files)) {

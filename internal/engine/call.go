@@ -84,8 +84,8 @@ func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err
 		e.counters.countSubmit(err)
 	}()
 	if len(command) > CommandBytesMax {
-		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d; split it", ErrNotApplied,
-			len(command), CommandBytesMax)
+		return nil, fmt.Errorf("%w: %w: it has %d bytes, and the limit is %d; split it", ErrNotApplied,
+			ErrTooLarge, len(command), CommandBytesMax)
 	}
 	// Wait for a slot among the commands in flight. The wait need not watch for a stop of the node,
 	// because all requests then end and free their slots.
@@ -174,7 +174,7 @@ func (e *Engine) submit(
 		case status == groups.StatusUnknown, groups.Refused(reply):
 			e.pause(c)
 		case status == replica.StatusTooLarge && !held:
-			return nil, fmt.Errorf("%w: it does not fit into the log; split it", ErrNotApplied)
+			return nil, fmt.Errorf("%w: %w for the log; split it", ErrNotApplied, ErrTooLarge)
 		// The session was evicted, and no copy can take effect. Try again in a new session.
 		case status == replica.StatusInvalidSession && !held:
 			flight.Refused()

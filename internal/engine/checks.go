@@ -29,7 +29,7 @@ const divergedMarker = datadir.SetAside + "/diverged"
 const WhenToErase = "replace a directory only while enough other nodes are ready to elect a " +
 	"primary; otherwise see 'After a lost quorum' in docs/how-to/run-the-library.md"
 
-const replaceDisk = "move the directory aside, and format an empty one with LostDisk; " +
+const replaceDisk = "move the directory aside, and call Join with an empty directory; " +
 	advice.KeepDirectory + "; " + WhenToErase
 
 // ErrBehind reports a machine whose files lack commands that the node's log no longer has.

@@ -361,8 +361,8 @@ func (c *Cluster) incarnation(replica int) wire.Incarnation {
 }
 
 // Rot makes the body of a stored prepare unreadable; a running replica notices at once. It
-// reports whether there was such a prepare. The next boot finds the op faulty and, unless a
-// state record was stored after it, the log in doubt (R14, R15).
+// reports whether there was such a prepare. The next boot finds the op faulty, and still trusts
+// the log (R14).
 func (c *Cluster) Rot(replica int, op wire.Op) bool {
 	id := c.members[replica].disk.rot(op)
 	if !id.IsZero() {

@@ -35,7 +35,8 @@ func (id Identity) Check() error {
 		return fmt.Errorf("replica %d, expected 0 to %d", id.Replica, id.Replicas-1)
 	case id.Replaces && id.Replicas == 1:
 		return errors.New("cannot replace the only replica: expected another replica that has its " +
-			"data; restore a backup")
+			"data; if nodes have been added since the first, let this one join them (cluster.join); " +
+			"otherwise restore a backup")
 	}
 	return nil
 }

@@ -12,6 +12,8 @@
 // names. [Coverage] tests that a set of runs took every action and satisfied every reachability
 // property.
 //
+// For a user's spec, [TLC] also judges goals, which are states or steps that should be reachable.
+//
 // The package builds a Go model from a cfg's constants and words the verdicts. The models are in
 // internal/models and model, the search is in model/explore, and TLC is run by internal/tla/tlc.
 // The manifest is never rewritten: differing figures are printed, and a person decides which is

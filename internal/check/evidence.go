@@ -83,7 +83,7 @@ func (e evidence) unfinished() string {
 func (e evidence) unchecked() string {
 	const remedy = "; list one under INVARIANT or PROPERTY"
 	switch {
-	case e.hasBehaviours() && len(e.config.Checked()) > 0:
+	case e.hasBehaviours() && len(e.config.Checked())+len(e.config.Goals()) > 0:
 		return ""
 	case e.hasBehaviours():
 		return "the cfg lists no invariant or property, so " + e.checkedAnyway() + remedy
@@ -149,7 +149,7 @@ func (e evidence) unknownName() string {
 // knownDefect names a trigger of a defect of TLC in what the run evaluated, or returns "".
 func (e evidence) knownDefect() string {
 	if trigger := e.trigger(e.allRoots()...); trigger != "" {
-		return "TLC found no violation, but " + trigger
+		return foundNoneBut + trigger
 	}
 	return ""
 }

@@ -49,6 +49,9 @@ type Mutation struct {
 	// Selected has actions and places such as M.tla:12. If it has any, only their guards are dropped,
 	// and no premise is tested.
 	Selected []string
+	// OwnLine returns the line of the user's file from which a line of a module comes. Only places in
+	// Selected need it.
+	OwnLine func(module string, line int) int
 	// Doubt says why the violation of a temporal property in edited modules may be false, or "".
 	Doubt func(ctx context.Context, files map[string][]byte, run *tlc.Outcome) string
 	// Progress is called after each guard and premise, from one goroutine at a time.
@@ -70,7 +73,7 @@ func (m Mutation) Weigh(ctx context.Context, tools *tlc.Tools) (*Worth, error) {
 	}
 	config := tlccfg.Parse(cmp.Or(o.Config, m.Cfg.Config.String())).Without(tlccfg.Alias)
 	found := guards.Find(tree, m.Cfg.Module, config)
-	unmatched := found.Select(tree, m.Selected)
+	unmatched := found.Select(tree, m.Selected, m.OwnLine)
 	w := &Worth{
 		Unmatched: unmatched,
 		States:    m.States, StatesMax: max(mutantStatesFactor*m.States, mutantStatesFloor),

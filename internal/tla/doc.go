@@ -15,6 +15,6 @@
 //   - savedrun: reads a counterexample that TLC has saved.
 //   - tlcrun: the variables of a run with an ALIAS, and whose fault an error of TLC is.
 //   - tlccover: the actions that TLC has never taken.
-//   - pluscal, tlcdefects: a stale PlusCal translation, and the known defects of TLC.
+//   - pluscal, tlcdefects: a missing or stale PlusCal translation, and the known defects of TLC.
 //   - tlatest: test support for what needs TLC.
 package tla

@@ -46,6 +46,11 @@ type Report struct {
 	TLC *tlc.Description
 	// Causes lists why several runs have not passed, for the JSON object. It may be nil.
 	Causes json.RawMessage
+	// Relocate, if not nil, rewrites the places in the text and the JSON of the checks that follow.
+	Relocate func(text string) string
+
+	// relocations has the Relocate of each check that had one, by its index.
+	relocations map[int]func(string) string
 
 	env  *Env
 	verb string
@@ -59,6 +64,7 @@ type Report struct {
 func (e *Env) NewReport(verb string, asJSON bool) *Report {
 	return &Report{
 		env: e, verb: verb, JSON: asJSON, Begin: time.Now(), Bar: NewProgress(e.Stderr),
+		relocations: map[int]func(string) string{},
 	}
 }
 
@@ -80,6 +86,9 @@ func (r *Report) Add(c runner.Check) {
 	if c.Figures == nil {
 		c.Figures = runner.Figures{}
 	}
+	if r.Relocate != nil {
+		r.relocations[len(r.Checks)] = r.Relocate
+	}
 	r.Checks = append(r.Checks, c)
 	switch {
 	case c.NotBegun: // There may be many, and they have nothing to say.
@@ -92,32 +101,39 @@ func (r *Report) Add(c runner.Check) {
 		return
 	}
 	r.Bar.Clear()
-	fmt.Fprint(r.env.Stdout, Row(c))
+	r.print(Row(c))
 	switch {
 	case !r.Details && c.Status == runner.Passed:
 		r.printAccount(account.Ledger{Parts: c.Supplied})
 	case r.Uncut:
-		fmt.Fprint(r.env.Stdout, indent(c.Detail, math.MaxInt))
+		r.print(indent(c.Detail, math.MaxInt))
 	default:
-		fmt.Fprint(r.env.Stdout, Indent(c.Detail))
+		r.print(Indent(c.Detail))
 	}
+}
+
+func (r *Report) print(text string) {
+	if r.Relocate != nil {
+		text = r.Relocate(text)
+	}
+	fmt.Fprint(r.env.Stdout, text)
 }
 
 // Ahead prints a heading for a check that has not ended yet.
 func (r *Report) Ahead(heading string) {
 	r.Bar.Clear()
-	fmt.Fprintln(r.env.Stdout, heading)
+	r.print(heading + "\n")
 }
 
 // Below prints further detail under the latest row or heading.
 func (r *Report) Below(detail string) {
 	r.Bar.Clear()
-	fmt.Fprint(r.env.Stdout, indent(detail, math.MaxInt))
+	r.print(indent(detail, math.MaxInt))
 }
 
 func (r *Report) printAccount(l account.Ledger) {
 	if r.Accounts {
-		fmt.Fprint(r.env.Stdout, Indent(lists.Join(l.Lines(), "\n", Escape)))
+		r.print(Indent(lists.Join(l.Lines(), "\n", Escape)))
 	}
 }
 
@@ -158,7 +174,7 @@ type object struct {
 	Part
 	Passed  bool             `json:"passed"`
 	Seconds float64          `json:"seconds"`
-	Checks  []runner.Check   `json:"checks"`
+	Checks  []relocated      `json:"checks"`
 	Spec    *Spec            `json:"spec,omitempty"`
 	TLC     *tlc.Description `json:"tlc,omitempty"`
 	// Causes is set only for several runs of "trace conform --spec".
@@ -174,20 +190,43 @@ func (e *Env) ReportError(verb string, err error) {
 		return
 	}
 	_ = writeJSON(e.Stdout, object{ // Standard error gets the error in any case.
-		Tool: "viewstamp", Version: runner.Version(), Verb: verb, Checks: []runner.Check{},
+		Tool: "viewstamp", Version: runner.Version(), Verb: verb, Checks: []relocated{},
 		Error: runner.OneLine(err.Error()),
 	})
 }
 
 func (r *Report) object(verdict runner.Status, seconds float64) object {
+	checks := []relocated{}
+	for i, c := range r.Checks {
+		checks = append(checks, relocated{c, r.relocations[i]})
+	}
+	causes := r.Causes
+	if r.Relocate != nil && causes != nil {
+		causes = json.RawMessage(r.Relocate(string(causes)))
+	}
 	return object{
 		Tool: "viewstamp", Version: runner.Version(), Verb: r.verb, Set: r.Set, Part: r.Part,
 		Passed: verdict == runner.Passed, Seconds: float64(int(seconds*1000)) / 1000,
-		Checks: append([]runner.Check{}, r.Checks...), Spec: r.Spec, TLC: r.TLC, Causes: r.Causes,
+		Checks: checks, Spec: r.Spec, TLC: r.TLC, Causes: causes,
 	}
 }
 
-func writeJSON(to io.Writer, o object) error {
+// relocated is a check with the function that rewrites its places, or nil.
+type relocated struct {
+	check    runner.Check
+	relocate func(string) string
+}
+
+// MarshalJSON writes the check.
+func (r relocated) MarshalJSON() ([]byte, error) {
+	var text strings.Builder
+	if err := writeJSON(&text, r.check); err != nil || r.relocate == nil {
+		return []byte(text.String()), err
+	}
+	return []byte(r.relocate(text.String())), nil
+}
+
+func writeJSON(to io.Writer, o any) error {
 	encoder := json.NewEncoder(to)
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(o)
@@ -198,7 +237,9 @@ func writeJSON(to io.Writer, o object) error {
 func Row(c runner.Check) string {
 	line := fmt.Sprintf("%-9s  %-34s  %-7s  %s", c.Status, Escape(c.Name), c.Engine,
 		Figures(c.Figures))
-	if c.Module != "" {
+	if c.Goal != "" {
+		line += " (goal " + Escape(c.Goal) + ")"
+	} else if c.Module != "" {
 		line += " (module " + Escape(c.Module) + ")"
 	}
 	text := fmt.Sprintf("%-110s %7.1f s\n", line, c.Seconds)

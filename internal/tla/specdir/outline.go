@@ -19,12 +19,13 @@ var (
 	quoted      = regexp.MustCompile(`^"(?:[^"\\\n]|\\.)*"`)
 )
 
-// codeOf returns a module from its header on, with a space for each comment and string.
+// codeOf returns a module with spaces for its comments, its strings and what precedes its header.
 func codeOf(text []byte) string {
+	var code strings.Builder
 	if at := firstHeader.FindIndex(text); at != nil {
+		code.WriteString(strings.Repeat(" ", at[0]))
 		text = text[at[0]:]
 	}
-	var code strings.Builder
 	for depth := 0; len(text) > 0; {
 		size, kept := 1, byte(' ')
 		switch {
@@ -41,7 +42,9 @@ func codeOf(text []byte) string {
 		default:
 			kept = text[0]
 		}
-		code.WriteByte(kept)
+		for range size {
+			code.WriteByte(kept)
+		}
 		text = text[size:]
 	}
 	return code.String()
@@ -69,6 +72,9 @@ type outline struct {
 	definitions []string
 	// opened has the modules whose definitions become its own.
 	opened []string
+	// isUntranslated says that it has an algorithm without a translation. definitions then also has
+	// those that the translation will have.
+	isUntranslated bool
 }
 
 func outlineOf(text []byte) (o outline) {
@@ -77,6 +83,12 @@ func outlineOf(text []byte) (o outline) {
 		o.definitions = append(o.definitions, match[1])
 	}
 	_, o.opened = importsOf(code)
+	if o.isUntranslated = isUntranslated(text, o.definitions); o.isUntranslated {
+		o.definitions = slices.Concat(o.definitions, translatedNames, []string{"Termination"})
+		for _, match := range definition.FindAllSubmatch(text, -1) {
+			o.definitions = append(o.definitions, string(match[1]))
+		}
+	}
 	return o
 }
 

@@ -14,9 +14,8 @@ import (
 // modules from clashing with the user's.
 const (
 	boundedModule = "ViewstampBounded"
-	boundedText   = "---- MODULE " + boundedModule + " ----\nEXTENDS %s\n" +
-		"ViewstampCount == INSTANCE " + countModule + "\n" +
-		boundName + " == ViewstampCount!EndAt(%d, <<%s>>)\n====\n"
+	boundedText   = "ViewstampCount == INSTANCE " + countModule + "\n" +
+		boundName + " == ViewstampCount!EndAt(%d, <<%s>>)"
 	boundName   = "ViewstampBound"
 	countModule = "ViewstampCounts"
 	countText   = "---- MODULE " + countModule + " ----\nEXTENDS Naturals, Sequences, TLC\n" +
@@ -35,19 +34,26 @@ func (j Job) bounded() Job {
 	if j.StatesMax == 0 {
 		return j
 	}
+	j = j.extended(boundedModule, fmt.Sprintf(boundedText, j.StatesMax, strings.Join(j.MayGrow, ", ")))
+	j.Files[countModule+".tla"] = []byte(countText)
+	j.Config += "\nCONSTRAINT " + boundName + "\n"
+	j.lazy = append(slices.Clone(j.lazy), boundName)
+	return j
+}
+
+// extended returns the job with a new root module, which extends the old one. Its body begins on
+// line 3. It sees the LOCAL definitions that the cfg names, and the used ones.
+func (j Job) extended(module, body string, used ...string) Job {
 	j.Files = maps.Clone(j.Files)
-	// The cfg may name a LOCAL definition of the old root, which the new one must see too.
-	root, words := j.Module+".tla", word.FindAllString(j.Config, -1)
+	root, words := j.Module+".tla", append(word.FindAllString(j.Config, -1), used...)
 	j.Files[root] = local.ReplaceAllFunc(j.Files[root], func(match []byte) []byte {
 		if name := string(bytes.Fields(match)[1]); name == "INSTANCE" || !slices.Contains(words, name) {
 			return match
 		}
 		return bytes.Replace(match, []byte("LOCAL"), []byte("     "), 1)
 	})
-	j.Files[boundedModule+".tla"] = fmt.Appendf(nil, boundedText, j.Module, j.StatesMax,
-		strings.Join(j.MayGrow, ", "))
-	j.Files[countModule+".tla"] = []byte(countText)
-	j.Module, j.Config = boundedModule, j.Config+"\nCONSTRAINT "+boundName+"\n"
-	j.lazy = append(slices.Clone(j.lazy), boundName)
+	j.Files[module+".tla"] = fmt.Appendf(nil, "---- MODULE %s ----\nEXTENDS %s\n%s\n====\n", module,
+		j.Module, body)
+	j.Module = module
 	return j
 }

@@ -3,7 +3,7 @@
 // [Locate] finds Java and TLC's jar. [Tools.Check] runs TLC and returns the verdict, the counts and
 // any counterexample. [Tools.SANY] only parses a module. [Tools.Graph] returns the labelled state
 // graph, for comparison with a Go model. [Tools.Export] returns a module's syntax tree, and
-// [Tools.Translate] runs the PlusCal translator.
+// [Tools.Translate] runs the PlusCal translator. A search can also watch for goals; see goals.go.
 //
 // The caller supplies the text of the modules and decides whether a verdict is the expected one.
 // Package tlaval parses the values that TLC prints.

@@ -71,7 +71,11 @@ var missingClass = regexp.MustCompile(`^tlc2(/[\w$]+)+$`)
 // aboutVersion explains an error that shows that TLC is too old. It returns "" for other errors.
 func (v *verdict) aboutVersion(failure string) string {
 	if keyword := unknownKeyword(v.config, failure); keyword != "" {
-		return " This TLC does not know " + keyword + ": " + useNewer
+		remedy := useNewer
+		if keyword == tlccfg.Possible {
+			remedy = `write "\* REACH Name" on a line of its own for each predicate, or ` + useNewer
+		}
+		return " This TLC does not know " + keyword + ": " + remedy
 	}
 	if missingClass.MatchString(failure) {
 		return " is a class that a library's jar needs, and that this TLC lacks: " + useNewer

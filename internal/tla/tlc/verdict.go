@@ -93,6 +93,9 @@ func (v *verdict) onMessage(m message) {
 		o.Property = Deadlock
 	case codeState:
 		header, state, _ := strings.Cut(m.text, "\n")
+		if strings.HasPrefix(header, "1: ") { // With -continue, TLC prints the run to an error twice.
+			o.Trace = nil
+		}
 		v.step(stepAction(header), state)
 	case codeStuttering:
 		o.Stuttering = true
@@ -137,15 +140,25 @@ func (v *verdict) violated(headline string) {
 	}
 	v.outcome.Property = match[1]
 	if unnamed.MatchString(match[1]) {
-		v.outcome.Property = strings.Join(v.config.Names(tlccfg.Property), ",")
+		v.outcome.Property = v.anyProperty()
 	}
+}
+
+// anyProperty names the user's properties, for a violation of which TLC does not give the name.
+func (v *verdict) anyProperty() string {
+	isWatch := func(name string) bool { return strings.HasPrefix(name, watchName) }
+	return strings.Join(slices.DeleteFunc(v.config.Names(tlccfg.Property), isWatch), ",")
 }
 
 // step adds a state to the trace.
 func (v *verdict) step(action, text string) {
+	v.outcome.Trace = append(v.outcome.Trace, newStep(action, text))
+}
+
+func newStep(action, text string) TraceStep {
 	// TLC may print a value such as Nat or SUBSET S without listing it. The text still shows it.
 	state, _ := tlaval.ParseState([]byte(text))
-	v.outcome.Trace = append(v.outcome.Trace, TraceStep{Action: action, State: state, Text: text})
+	return TraceStep{Action: action, State: state, Text: text}
 }
 
 // stepAction returns the action in the header of a state:
@@ -230,7 +243,7 @@ func (v *verdict) isTraceCut() bool {
 func (v *verdict) nameTemporal() {
 	isTemporal := func(m message) bool { return m.code == codeTemporalViolated }
 	if v.outcome.Property == "" && slices.ContainsFunc(v.errors, isTemporal) {
-		v.outcome.Property = strings.Join(v.config.Names(tlccfg.Property), ",")
+		v.outcome.Property = v.anyProperty()
 	}
 }
 

@@ -1,6 +1,7 @@
 package tlccfg
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -92,4 +93,18 @@ func (c Config) without(keywords, kept []string) string {
 		}
 	}
 	return string(text)
+}
+
+var goalComment = regexp.MustCompile(`^\\\*[ \t]*REACH[ \t]+(\w+)\s*$`)
+
+// Goals returns the names in the comments "\* REACH Name" that stand alone on their lines.
+func (c Config) Goals() (names []string) {
+	for _, comment := range c.Comments {
+		before := c.Text[strings.LastIndex(c.Text[:comment.At], "\n")+1 : comment.At]
+		match := goalComment.FindStringSubmatch(comment.Text)
+		if match != nil && strings.TrimSpace(before) == "" && !slices.Contains(names, match[1]) {
+			names = append(names, match[1])
+		}
+	}
+	return names
 }

@@ -66,3 +66,10 @@ func TestSetChangesOneValueAndNothingElse(t *testing.T) {
 		assert.Error(t, err, assignment)
 	}
 }
+
+func TestAGoalIsAnExactCommentAloneOnItsLine(t *testing.T) {
+	t.Parallel()
+	config := Parse("\\* REACH A\n  \\* REACH B \r\n\\* REACH A\nINIT I \\* REACH C\n\\* reach D\n" +
+		"\\* REACH E soon\n(*\n\\* REACH F\n*)\n")
+	assert.Equal(t, []string{"A", "B"}, config.Goals())
+}

@@ -69,6 +69,8 @@ type Check struct {
 	Section string `json:"section,omitempty"`
 	// Module is the module of the user's own spec to which a checked cfg belongs.
 	Module string `json:"module,omitempty"`
+	// Goal is the predicate that a check of the user's own spec should reach, as the user wrote it.
+	Goal string `json:"goal,omitempty"`
 	// Engine is one of the Engine constants.
 	Engine string `json:"engine"`
 	Status Status `json:"status"`
@@ -89,6 +91,8 @@ type Check struct {
 	History json.RawMessage `json:"history,omitempty"`
 	// Counterexamples lists the counterexamples to the user's own question.
 	Counterexamples json.RawMessage `json:"counterexamples,omitempty"`
+	// Run is a run that is no counterexample, such as one to the goal. It has the form of one.
+	Run json.RawMessage `json:"run,omitempty"`
 	// Mutants says which guards the properties of the user's own spec need.
 	Mutants json.RawMessage `json:"mutants,omitempty"`
 	// Supplied says what became of each part of the user's own question. See [Check.Account].

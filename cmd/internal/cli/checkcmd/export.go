@@ -121,13 +121,14 @@ func (t *tool) export(e exports, found *check.Counterexample, told *explained) e
 		{e.itf, func(file string) error { return t.writeFormat(file, found, check.FormatITF) }},
 		{e.mermaid, func(file string) error {
 			if told != nil {
-				return t.write(file, true, told.WriteMermaid)
+				return t.write(file, true, told.folder.RelocateOutput(told.WriteMermaid))
 			}
 			return t.writeFormat(file, found, check.FormatMermaid)
 		}},
 		{e.html, func(file string) error {
 			if told != nil {
-				return t.write(file, false, func(w io.Writer) error { return told.WritePage(w, told.page) })
+				draw := func(w io.Writer) error { return told.WritePage(w, told.page) }
+				return t.write(file, false, told.folder.RelocateOutput(draw))
 			}
 			return t.writePage(file, found)
 		}},

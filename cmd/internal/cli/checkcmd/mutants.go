@@ -24,13 +24,13 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 	defer stop()
 	mutation := check.Mutation{
 		Cfg: q.cfg, Options: options, States: int(c.Figures[check.FigureDistinct]),
-		Selected: a.f.own.guards,
+		Selected: a.f.own.guards, OwnLine: a.dir.Line,
 		Doubt: func(ctx context.Context, files map[string][]byte, run *tlc.Outcome) string {
 			if !mayBeFalseLoop(q, run) {
 				return ""
 			}
-			edited := answers{dir: a.dir, tlc: a.tlc}
-			edited.dir.Modules = files
+			edited := answers{evaluated: a.dir.Folder, tlc: a.tlc}
+			edited.evaluated.Modules = files
 			return edited.doubtLoop(ctx, q, run)
 		},
 		Progress: a.progressOf("mutants of " + q.cfg.Name),

@@ -139,7 +139,8 @@ func (q *question) read(path string, f folder) error {
 			`violation, write "\* EXPECT NAME" or "\* EXPECTED TO FAIL"`, path, line))
 	}
 	config, err := parseConfig(path, text)
-	if err != nil || q.expected != "" || config.String() != q.cfg.Config.String() {
+	hasGoals := len(tlccfg.Parse(text).Goals()) > 0
+	if err != nil || q.expected != "" || hasGoals || config.String() != q.cfg.Config.String() {
 		q.cfg = spec.Cfg{Name: specdir.Stem(path), Module: q.cfg.Module, Expect: []string{spec.Clean}}
 		q.cfg.Config, q.text, q.unreadable = config, text, err
 	}

@@ -95,13 +95,14 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 
 func TestAReportSaysWhatItsSearchHasReached(t *testing.T) {
 	t.Parallel()
-	const dead = "action DeadGuard, DeadLate, DeadPlain, DeadEmpty, Next (M.tla:26): never taken"
+	const dead = "action DeadGuard: never taken; it got furthest where"
 	passed, undecided := cli.StatusPassed, cli.StatusUndecided
 	for line, want := range map[string]struct {
 		status int
 		texts  []string
 	}{
 		"untaken --cfg M": {passed, []string{
+			"DeadLate: never", "DeadPlain: never", "DeadEmpty: never", "Next (M.tla:26): never taken",
 			dead, "branch at M.tla:17: never", "for Zero (M.tla:30), a conjunct of Mixed", "Idle 0/2",
 		}},
 		// A report on several cfgs shows no details of a pass.

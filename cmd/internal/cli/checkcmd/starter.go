@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/pluscal"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
@@ -47,9 +48,12 @@ func (f folder) starterCfg(ctx context.Context, module string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if f.Folder, err = pluscal.Translate(ctx, tools, f.Folder, module); err != nil {
+		return "", err
+	}
 	text, err := tools.Export(ctx, tlc.Job{Files: f.Modules, Module: module, ClassPath: f.ClassPath})
 	if err != nil {
-		return "", err
+		return "", f.RelocateError(err)
 	}
 	tree, err := sany.Read(text)
 	if err != nil {

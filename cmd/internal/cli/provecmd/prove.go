@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/builtin"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/pluscal"
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
@@ -245,7 +246,14 @@ func (q *request) run(
 	}
 	q.options.Workers, q.options.Suggests = runtime.GOMAXPROCS(0), q.folder != ""
 	q.timeEach = q.patience / time.Duration(len(modules))
+	copies := specdir.Folder{Modules: files}
 	if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
+		for i := 0; q.folder != "" && i < len(modules); i++ {
+			if copies, err = pluscal.Translate(ctx, tools, copies, modules[i]+prove.Suffix); err != nil {
+				return err
+			}
+		}
+		report.Relocate = copies.Relocate
 		defer report.Afterwards(ctx, tools.PrepareStart)
 		if len(modules) > 1 { // A shared JVM pays off from the second module on.
 			var release func() error
@@ -262,7 +270,7 @@ func (q *request) run(
 		var mistake error
 		job := runner.NewJob("prove/"+module, prove.Engine, q.command(module),
 			func(ctx context.Context, c *runner.Check) error {
-				err := q.check(ctx, report, files, module, c)
+				err := q.check(ctx, report, copies.Modules, module, c)
 				if isMistake(err) {
 					mistake = err
 				} else if err != nil && ctx.Err() == nil { // A tool or the prover is at fault.
@@ -275,7 +283,7 @@ func (q *request) run(
 		checks := runner.Run(ctx, []runner.Section{{Jobs: []runner.Job{job}}}, 1, runner.Observer{})
 		if mistake != nil {
 			report.Bar.Clear()
-			return mistake
+			return copies.RelocateError(mistake)
 		}
 		report.Add(checks[0])
 	}

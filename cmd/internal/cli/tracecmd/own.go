@@ -116,6 +116,10 @@ func (o *ownSpec) do(command *cobra.Command, args []string, report *cli.Report, 
 	tools, err := tlc.Locate(ctx)
 	if err == nil {
 		defer report.Afterwards(ctx, tools.PrepareStart)
+		err = spec.Translate(ctx, tools)
+	}
+	if err == nil {
+		report.Relocate = spec.Relocate
 		err = o.evaluate(ctx, tools, spec, job)
 	}
 	report.Bar.Clear()
@@ -132,7 +136,7 @@ func (o *ownSpec) do(command *cobra.Command, args []string, report *cli.Report, 
 	case errors.Is(err, stepper.ErrLimit), errors.Is(err, runner.ErrInternal):
 		c.Status, c.Reason = runner.Undecided, err.Error()
 	default:
-		return err
+		return spec.RelocateError(err)
 	}
 	report.Add(c)
 	return report.End()

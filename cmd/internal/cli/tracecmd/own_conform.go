@@ -242,7 +242,7 @@ func (c conformance) explain(run judged, all *allRuns) error {
 	if c.html == "" {
 		return nil
 	}
-	return c.tool.WriteOutput(c.command.Context(), c.html, write)
+	return c.tool.WriteOutput(c.command.Context(), c.html, c.spec.RelocateOutput(write))
 }
 
 // findIgnored resolves the names of --ignore.

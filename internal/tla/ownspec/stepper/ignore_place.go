@@ -31,6 +31,8 @@ type guardIndex struct {
 	sites []guardSite
 	// offers has the results of [Outline.PlaceOfGuard].
 	offers map[guardOfAction]string
+	// ownLine is that of the outline. A user names a guard by the line of their file.
+	ownLine func(module string, line int) int
 }
 
 type guardOfAction struct {
@@ -50,7 +52,7 @@ func (o *Outline) guards() *guardIndex {
 			c.enter(d.Body(), true)
 		}
 	}
-	o.guardIndex = &guardIndex{sites: c.sites, offers: map[guardOfAction]string{}}
+	o.guardIndex = &guardIndex{sites: c.sites, offers: map[guardOfAction]string{}, ownLine: o.ownLine}
 	return o.guardIndex
 }
 
@@ -107,7 +109,8 @@ func (c *guardCollector) collect(site guardSite) {
 func (g *guardIndex) beginningAt(module string, line, column int) []Place {
 	begins := func(x *sany.Node) bool {
 		at := x.Place()
-		return at.Module == module && at.Line == line && (column == 0 || at.Column == column)
+		return at.Module == module && g.ownLine(module, at.Line) == line &&
+			(column == 0 || at.Column == column)
 	}
 	sites := lists.Filter(g.sites, func(site guardSite) bool {
 		return begins(site.node) && (site.outer == nil || !begins(site.outer))
@@ -117,10 +120,10 @@ func (g *guardIndex) beginningAt(module string, line, column int) []Place {
 
 // spell returns the shortest value of --ignore that means a guard, or "" if there is none.
 func (g *guardIndex) spell(at Place) string {
-	switch only := []Place{at}; {
-	case slices.Equal(g.beginningAt(at.Module, at.Line, 0), only):
+	switch only, line := []Place{at}, g.ownLine(at.Module, at.Line); {
+	case slices.Equal(g.beginningAt(at.Module, line, 0), only):
 		return at.String()
-	case slices.Equal(g.beginningAt(at.Module, at.Line, at.Column), only):
+	case slices.Equal(g.beginningAt(at.Module, line, at.Column), only):
 		return fmt.Sprintf("%v:%d", at, at.Column)
 	}
 	return ""

@@ -32,6 +32,8 @@ type Outline struct {
 	counted map[string]*sany.Node
 	// tree is the syntax tree of the modules.
 	tree *sany.Tree
+	// ownLine returns the line of the user's file from which a line of a module comes.
+	ownLine func(module string, line int) int
 	// guardIndex is nil until [Outline.guards] needs it.
 	guardIndex *guardIndex
 }
@@ -76,7 +78,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 		return nil, err
 	}
 	r := outliner{
-		Outline: &Outline{origins: map[string][]origin{}, tree: tree},
+		Outline: &Outline{origins: map[string][]origin{}, tree: tree, ownLine: spec.Line},
 		symbols: tree.Symbols(spec.Module), listed: map[string]bool{},
 		passed: map[*sany.Node]*sany.Node{}, starts: map[*sany.Node][]*sany.Node{},
 		replacements: map[string]string{}, entered: map[*sany.Node][]string{},

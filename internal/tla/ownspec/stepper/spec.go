@@ -2,13 +2,16 @@ package stepper
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/pluscal"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
@@ -107,6 +110,13 @@ func (s Source) module(folder specdir.Folder, cfgPath string, c tlccfg.Config) (
 		return module, nil
 	}
 	return folder.InferModule(cfgPath, c.Definitions())
+}
+
+// Translate gives each PlusCal algorithm without a translation one, in memory. It must precede
+// [ReadOutline] and [Start].
+func (s *Spec) Translate(ctx context.Context, tools *tlc.Tools) (err error) {
+	s.Folder, err = pluscal.Translate(ctx, tools, s.Folder, s.Module)
+	return err
 }
 
 // stepConfig returns the cfg without what concerns a whole search. Symmetry and a view would also

@@ -75,6 +75,8 @@ func (w world) upTo(ops []lin.Operation, moment int64) (known []lin.Operation) {
 		case !o.Open && o.Return <= moment:
 			known = append(known, o)
 		case o.Call > moment || slices.Contains(w.reads, o.Kind):
+		case (o.Kind == lin.CAS || o.Kind == lin.DeleteOffset) && !o.Open && !o.Output.OK:
+			// It turns out to have had no effect, so it cannot explain an earlier result.
 		case w.model == "": // The checker cannot take the result from a caller's operation.
 			o.Return = math.MaxInt64
 			known = append(known, o)

@@ -29,7 +29,11 @@ func Story(cfg spec.Cfg, bug string, full bool, c *Counterexample) (string, erro
 		b.WriteString("An op is written with the view that numbered it: 2@1 is op 2 of view 1.\n")
 	}
 	for i, step := range c.Steps {
-		fmt.Fprintf(&b, "\n%3d. %s\n", i+1, sentenceOf(sentences, step.Label))
+		sentence := sentenceOf(sentences, step.Label)
+		if c.isStepOfMutant(i) { // The module's sentence describes the correct action.
+			sentence = "only the mutant takes this step  [" + step.Label + "]"
+		}
+		fmt.Fprintf(&b, "\n%3d. %s\n", i+1, sentence)
 		lines := step.Changes
 		if i == 0 && !full {
 			lines = initialLines(c.Steps)

@@ -2,8 +2,6 @@ package verify
 
 import (
 	"errors"
-	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/judge/export"
@@ -98,24 +96,9 @@ func quorumSizes() []export.Quorums {
 // It compares whole states. A trace's refused_at compares only events, which lack the log that a
 // merge has chosen and the messages that a step has sent, so it can name a later step or none.
 func firstRefused(clean vsr.Config, path []explore.Step[vsr.State, vsr.Action]) (int, string) {
-	model := vsr.Model(clean).Unreduced()
 	for i, step := range path[1:] {
-		var outcomes [][]string
-		vsr.Step(clean, path[i].State, step.Action.Kind, step.Action.Replica,
-			func(a vsr.Action, s vsr.State) {
-				if a == step.Action {
-					outcomes = append(outcomes, model.Format(s))
-				}
-			})
-		taken := model.Format(step.State)
-		if len(outcomes) == 0 {
-			return i + 1, "Without the mutant, " + step.Action.String() + " is not enabled."
-		}
-		if !slices.ContainsFunc(outcomes, func(o []string) bool { return slices.Equal(o, taken) }) {
-			differs := lists.Filter(outcomes[0], func(line string) bool {
-				return !slices.Contains(taken, line)
-			})
-			return i + 1, "Without the mutant, the step leads to:\n" + strings.Join(differs, "\n")
+		if why := check.RefusalOfStep(clean, path[i].State, step); why != "" {
+			return i + 1, why
 		}
 	}
 	return 0, ""

@@ -55,3 +55,31 @@ export function takeEntry(entry, hash = "") {
   if (own !== undefined) latest.set(own, hash);
   writeAddress();
 }
+
+/** Ends the wait of leaveEntry. @type {(() => void) | undefined} */
+let onReturn;
+
+/** Reports each entry to which the user goes. @type {(open: (entry: Entry) => void) => void} */
+export function onTravel(open) {
+  window.addEventListener("popstate", () => {
+    const isOwnReturn = onReturn && history.state?.id === own;
+    onReturn?.();
+    onReturn = undefined;
+    if (!isOwnReturn) open(presentEntry());
+  });
+}
+
+/**
+ * Goes back from the entry that a refused link has just made, to that of the session. It reports
+ * whether it has done so.
+ * @type {(entry: Entry) => Promise<boolean>}
+ */
+export async function leaveEntry(entry) {
+  if (!entry.isNew || own === undefined || history.state?.id !== entry.id) return false;
+  await new Promise((resolve) => {
+    onReturn = () => resolve(undefined);
+    history.back();
+  });
+  writeAddress();
+  return true;
+}

@@ -27,6 +27,35 @@
  */
 
 /**
+ * The Prepare or StartView on which a step acts, or "". A replica that has begun to write what a
+ * message says has received it, even if that write never ends.
+ * @type {(s: Step) => string}
+ */
+function usedBy({ action, args, view }) {
+  if (action === "BeginAppend" || action === "ReceivePrepare") return `Prepare ${view} ${args.op}`;
+  if (action === "BeginAdopt") return `StartView ${args.view ?? 0}`;
+  return action === "ReceiveStartView" ? `StartView ${view}` : "";
+}
+
+/**
+ * Reads the messages that a page's data records. A primary's own vote never travels, so it ends at
+ * the merge that uses it.
+ * @param {[number, number, number, number, string, boolean?, boolean?][]} messages
+ * @param {Step[]} steps
+ * @returns {Arrow[]}
+ */
+export const recordedArrows = (messages, steps) =>
+  messages.map(([from, to, sent, received, text, blamed, spare]) => {
+    const fate = spare ? "spare" : received > 0 || from === to || to < 0 ? undefined : "unused",
+      arrow = { from, to, sent, received, text, blamed, fate };
+    if (from !== to || !text.startsWith("DoViewChange")) return arrow;
+    const merge = steps
+      .slice(sent)
+      .find((s) => s.action === "MergeVotes" && s.replica === to && s.view === steps[sent - 1].view);
+    return { ...arrow, received: merge?.number ?? 0, text: text.replace("DoViewChange", "own vote") };
+  });
+
+/**
  * @param {Step[]} steps
  * @param {Arrow[]} recorded
  * @returns {Arrow[]} replies, acknowledgements, and the broadcasts that a replica never acted on
@@ -40,15 +69,8 @@ export function impliedArrows(steps, recorded) {
   const adopted = new Map();
   const known = new Set(recorded.map((m) => `${m.sent} ${m.to} ${m.text.split(" ")[0]}`));
   const opKey = (/** @type {Step} */ s) => `${s.group} ${s.view} ${s.args.op}`;
-  /** The last step at which each replica received each op, or entered each view. */
-  const last = new Map(
-    steps.map((s) => [
-      `${s.replica} ${s.action} ${s.group} ${s.view} ${
-        s.action === "ReceivePrepare" ? s.args.op : ""
-      }`,
-      s.number,
-    ]),
-  );
+  /** The last step at which each replica acted on each message of a primary. */
+  const last = new Map(steps.map((s) => [`${s.replica} ${s.group} ${usedBy(s)}`, s.number]));
   for (const s of steps) {
     const { primary } = s;
     if (primary < 0) continue;
@@ -57,16 +79,16 @@ export function impliedArrows(steps, recorded) {
       arrows.push({ from: s.replica, to, sent: s.number, received: 0, text, fate });
       return arrows[arrows.length - 1];
     };
-    /** @type {(text: string, action: string, op?: string) => void} */
-    const broadcast = (text, action, op = "") => {
+    /** @type {(text: string, message: string) => void} */
+    const broadcast = (text, message) => {
       for (const r of s.voters) {
-        const acted = (last.get(`${r} ${action} ${s.group} ${s.view} ${op}`) ?? 0) > s.number;
-        if (r !== s.replica && !acted) send(r, text, "lost");
+        const acted = (last.get(`${r} ${s.group} ${message}`) ?? 0) > s.number,
+          isRecorded = known.has(`${s.number} ${r} ${text.split(" ")[0]}`);
+        if (r !== s.replica && !acted && !isRecorded) send(r, text, "lost");
       }
     };
-    if (s.action === "ClientRequest")
-      broadcast(`Prepare op=${s.args.op}`, "ReceivePrepare", s.args.op);
-    if (s.action === "BecomePrimary") broadcast(`StartView view=${s.view}`, "ReceiveStartView");
+    if (s.action === "ClientRequest") broadcast(`Prepare op=${s.args.op}`, `Prepare ${s.view} ${s.args.op}`);
+    if (s.action === "BecomePrimary") broadcast(`StartView view=${s.view}`, `StartView ${s.view}`);
     if (
       s.action === "SendDoViewChange" &&
       s.replica !== primary &&

@@ -15,7 +15,8 @@
 // Each sentence about a step is made from facts, by the function tell of sentences.js. The modules
 // frame_facts.js, votes.js and steps.js read those facts from a step, and contain no sentence. A
 // new kind of fact needs its words in sentences.js, and its test in facts_test.go or a file beside
-// it. A fact without a test counts as false.
+// it. A fact without a test counts as false. The same test covers the arrows that a page draws as
+// lost, the log views that a lesson states, and the terminal's account of a mutant's steps.
 //
 // # Lessons
 //
@@ -40,7 +41,7 @@
 //   - Step (right arrow): executes a committed op, or else delivers the oldest message, or else
 //     lets time pass until a replica acts.
 //   - Back, the slider (left arrow, Home, End): shows an earlier step; acting there replaces the
-//     later steps.
+//     later steps, which stay in the browser's history.
 //   - Play, Pause (space): keeps stepping; stops at a violation and at the end of a lesson.
 //   - Send request (R): sends a write to the newest primary, or to a chosen replica; the client
 //     does not retry.

@@ -20,6 +20,7 @@ type fact struct {
 	Replica, Peer, View, Count, Total int
 	Op                                int `json:",string"`
 	Replicas                          []int
+	Entries                           []string
 	Message                           struct {
 		Name, Part string
 		View, Op   *int
@@ -129,8 +130,10 @@ var factsOfAnyRun = map[string]func(c claim) bool{
 		}
 		return c.Op > len(c.old.log) && c.old.primary == c.Replica
 	},
-	"PrimaryStore":    func(c claim) bool { return c.now.stores(c.Op) },
-	"ReceivePrepare":  func(c claim) bool { return c.now.stores(c.Op) && len(c.now.log) >= c.Op },
+	"PrimaryStore": func(c claim) bool { return c.now.stores(c.Op) },
+	"ReceivePrepare": func(c claim) bool {
+		return len(c.now.log) >= c.Op && c.now.has(c.Op, c.now.log[c.Op-1]) == (c.Word != "header")
+	},
 	"PrimaryCommit":   func(c claim) bool { return c.old.commit < c.Op && c.Op <= c.now.commit },
 	"ReceiveCommit":   func(c claim) bool { return c.Op <= c.now.commit },
 	"WalkExecute":     claim.executes,
@@ -138,9 +141,15 @@ var factsOfAnyRun = map[string]func(c claim) bool{
 	"StallTruncate":   func(c claim) bool { return len(c.now.log) < c.Op && c.Op <= len(c.old.log) },
 	"RepairPrepare": func(c claim) bool {
 		// A frame has only the bodies of a replica's own log, which a primary-elect has yet to replace.
-		isElect := c.now.status == "view_change" && c.now.primary == c.Replica
-		return c.now.stores(c.Op) || c.frames != nil && isElect
+		hasChosen := c.now.is("view_change", c.View) && c.now.primary == c.Replica &&
+			c.now.logView < c.View
+		return hasChosen == (c.Word == "chosen") && (c.now.stores(c.Op) || c.frames != nil && hasChosen)
 	},
+	"loses": func(c claim) bool {
+		isKept := c.Op <= min(len(c.now.log), len(c.old.log)) && c.now.log[c.Op-1] == c.old.log[c.Op-1]
+		return c.Op <= len(c.old.log) && slices.Equal(c.Entries, c.old.log[c.Op-1:]) && !isKept
+	},
+	"lostArrow":       claim.neverArrives,
 	"StartViewChange": claim.enters,
 	"ReceiveStartViewChange": func(c claim) bool {
 		isInView := func(r int, states []replica) bool { return states[r].view == c.View }
@@ -210,6 +219,36 @@ func (c claim) sends() bool {
 		"DoViewChange":    len(c.to.Votes(v)) > len(c.from.Votes(v)) && c.now.primary != r,
 		"StartView":       len(c.to.StartViews(v)) > len(c.from.StartViews(v)),
 	}[c.Message.Name]
+}
+
+// neverArrives reports whether the peer never acts on the StartView or the Prepare of this step.
+func (c claim) neverArrives() bool {
+	if len(c.actions) == 0 || c.frames != nil || c.actions[0].Replica != c.Replica {
+		return false
+	}
+	view := c.now.view
+	for s := c.next; s != nil; s = s.next {
+		peer := s.after[c.Peer]
+		acts := s.actions[0].Replica == c.Peer && peer.view == view
+		switch name := s.actions[0].Action; {
+		case c.Word == "StartView" && acts && name == "ReceiveStartView":
+			return false
+		case c.Word == "StartView" && s.taken != nil:
+			write := s.taken.After.Replicas[c.Peer].Pending
+			if write.Kind == core.Adopt && int(write.View) == view {
+				return false
+			}
+		case c.Word == "Prepare" && acts && s.taken != nil && name == "BeginAppend":
+			if s.taken.After.Replicas[c.Peer].Tip == c.taken.After.Replicas[c.Replica].Tip {
+				return false
+			}
+		case c.Word == "Prepare" && acts && s.taken == nil && name == "ReceivePrepare":
+			if len(peer.log) == len(c.now.log) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func (c claim) isAbout(e *core.Entry) bool { return e != nil && int(e.Op) == c.Op }
@@ -385,8 +424,10 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 		return is.Replica == c.Replica && len(c.sent())+len(is.Replies) == 0
 	},
 	"timer": func(c claim, _, is *frame) bool {
-		return is.Kind == "timer" && is.Replica == c.Replica
+		return is.Kind == "timer" && is.Replica == c.Replica && c.fitsTimer()
 	},
+	"acknowledged": claim.countsAcknowledgements,
+	"awaits":       func(c claim, _, _ *frame) bool { return len(c.now.log)+1 == c.Op },
 	"finishes": func(c claim, _, is *frame) bool {
 		return is.Kind == "execute" && is.Replica == c.Replica
 	},
@@ -400,8 +441,8 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 	"LoseBody": func(c claim, _, _ *frame) bool {
 		return c.old.stores(c.Op) && !c.now.stores(c.Op)
 	},
-	"Admit":        func(c claim, _, _ *frame) bool { return c.records("class") },
-	"Refuse":       func(c claim, _, _ *frame) bool { return c.records("reason") },
+	"Admit":        func(c claim, _, is *frame) bool { return c.records("class") && c.fitsClass(is) },
+	"Refuse":       func(c claim, _, is *frame) bool { return c.records("reason") && c.fitsReason(is) },
 	"replies":      answers("waiting", "answered"),
 	"repliesAgain": answers("answered", "answered"),
 	"rejects":      answers("waiting", "refused"),

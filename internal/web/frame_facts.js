@@ -1,5 +1,5 @@
 // Reads the facts of a step of the playground from its frame and the frame before it.
-import { actionFact, needsRole, roleFacts, tell } from "./sentences.js";
+import { actionFact, lossFacts, needsRole, roleFacts, tell } from "./sentences.js";
 import { isFolded, letter, nameOf, partOf } from "./session.js";
 
 /** @typedef {import("./sentences.js").Fact} Fact */
@@ -41,27 +41,49 @@ function checkFact(f) {
     last = f.output?.at(-1) ?? "";
   if (broken) return { kind: "violated", word: broken, topic: broken };
   if (last.startsWith("ok")) return { kind: "passes", topic: "CommitAgree" };
-  return { kind: "fails", word: last.replace("FAILED: ", ""), topic: "Network" };
+  return { kind: "fails", word: last.replace("FAILED: ", "") };
 }
 
 /** What a command has done that takes no step of a replica. @type {(f: Frame) => Fact} */
 function commandFact(f) {
   const { command } = f,
     replicas = command.match(/(?<=\br)\d/g)?.map(Number) ?? [],
-    [replica] = replicas,
-    topic = "Network";
+    [replica] = replicas;
   if (f.kind === "cluster") return { kind: "starts", count: f.replicas.length };
   if (f.kind === "check") return checkFact(f);
-  if (f.kind === "crash") return { kind: "crashes", replica, topic: "Restart" };
-  if (f.kind === "cut") return { kind: "cut", replicas, topic };
-  if (f.kind === "mend") return { kind: "mended", replicas, topic };
-  if (f.kind === "heal") return { kind: "healed", topic };
+  if (f.kind === "crash") return { kind: "crashes", replica };
+  if (f.kind === "cut") return { kind: "cut", replicas };
+  if (f.kind === "mend") return { kind: "mended", replicas };
+  if (f.kind === "heal") return { kind: "healed" };
   if (f.kind === "release") return { kind: "resumes", replica, topic: "WalkExecute" };
   if (/^hold r\d( machine)?$/.test(command)) return { kind: "pauses", replica, topic: "WalkExecute" };
-  if (/^drop any to=r\d$/.test(command)) return { kind: "deaf", peer: replica, topic };
+  if (/^drop any to=r\d$/.test(command)) return { kind: "deaf", peer: replica };
   if (f.kind === "rot")
     return { kind: "LoseBody", replica, op: /op=(\d+)/.exec(command)?.[1], topic: "Corruption" };
-  return { kind: "runs", word: command, topic };
+  return { kind: "runs", word: command };
+}
+
+/** The timer on which a replica sends a message first, if it records no action. @type {Record<string, string>} */
+const TIMER_OF_MESSAGE = {
+  commit: "heartbeat",
+  prepare: "retransmit",
+  request_prepares: "repair",
+  start_view_change: "repeat",
+};
+
+/**
+ * The timer that has fired, where the step's events or messages determine it.
+ * @type {(f: Frame, before: Frame, sent: Message[]) => string | undefined}
+ */
+function timerOf(f, before, sent) {
+  const actions = (f.events ?? []).map((e) => e.action),
+    { status } = before.replicas[f.replica];
+  if (actions.includes("StartViewChange")) return "timeout";
+  if (actions.some((action) => /^(SendDoViewChange|MergeVotes|BecomePrimary)$/.test(action))) return "tick";
+  if (actions.length > 0) return undefined;
+  if (sent[0].kind === "pre_vote") return "timeout";
+  if (sent[0].kind === "request_start_view") return status === "recovering" ? "probe" : undefined;
+  return TIMER_OF_MESSAGE[sent[0].kind];
 }
 
 /**
@@ -75,12 +97,12 @@ function causeFacts(f, before, sent) {
   const down = f.replicas[replica]?.up === false ? [{ kind: "down", peer: replica }] : [];
   if (m && f.kind === "receive" && down.length === 0) {
     const word = /\bcopy\b/.test(f.command) ? "copy" : undefined,
-      topic = m.seal ? "Seal" : (TOPICS[m.kind]?.[0] ?? "Network");
+      topic = m.seal ? "Seal" : TOPICS[m.kind]?.[0];
     return [{ kind: "receives", replica, peer: m.from, message: named(m), word, topic }];
   }
   if (m) {
     const kind = f.kind === "blocked" || f.kind === "delayed" ? f.kind : "lost";
-    return [{ kind, replicas: [m.from], peer: m.to, message: named(m), topic: "Network" }, ...down];
+    return [{ kind, replicas: [m.from], peer: m.to, message: named(m) }, ...down];
   }
   if (f.kind === "request") {
     const numbers = [...f.requests.keys()].slice(before.requests.length),
@@ -93,7 +115,8 @@ function causeFacts(f, before, sent) {
   if (f.kind === "restart") return [];
   if (f.kind === "idle") return [{ kind: "idle", topic: "Network" }];
   if (!hasEvents && sent.length === 0) return [{ kind: "silent", replica, topic: "Network" }];
-  return [{ kind: "timer", replica, topic: TOPICS[sent[0]?.kind]?.[1] ?? "Network" }];
+  const word = timerOf(f, before, sent);
+  return [{ kind: "timer", replica, word, topic: TOPICS[sent[0]?.kind]?.[1] ?? "Network" }];
 }
 
 /** What the replicas have recorded. @type {(f: Frame) => Fact[]} */
@@ -104,16 +127,61 @@ function eventFacts(f) {
       !(action === "Admit" && /^(next|fill)$/.test(args.class)) && args.reason !== "prepare",
   );
   return told.flatMap((e) => {
-    const { status, view } = f.replicas[e.replica],
-      fact = actionFact(e, view);
+    const { status, view, logView, committed, base, log } = f.replicas[e.replica],
+      primary = view % f.replicas.length,
+      hasChosen = status === "view_change" && primary === e.replica && logView < view;
+    const fact = actionFact(e, { view, hasChosen, lacksBody: false });
+    const acknowledged = f.message?.kind === "prepare_ok" ? f.message.op : Infinity;
+    if (e.args.reason === "unknown_op" && acknowledged <= committed) fact.op = `${acknowledged}`;
     if (e.action === "ClientRequest") fact.request = letter(Number(e.args.request));
     if (e.action === "Refuse" && f.message) fact.message = named(f.message);
     if (e.action === "Refuse" && f.kind === "request") fact.request = letter(f.requests.length);
     if (e.action === "Refuse" || e.action === "Admit") fact.topic = undefined;
-    const role = { status, view, primary: view % f.replicas.length, isVoter: true };
-    return needsRole(e.action) ? [fact, ...roleFacts(e.replica, role)] : [fact];
+    const next = base + log.length + 1;
+    if (e.args.class === "gap" && next < Number(e.args.op))
+      return [fact, { kind: "awaits", replica: e.replica, op: `${next}` }];
+    const role = { status, view, primary, isVoter: true };
+    return needsRole(e.action) && !(e.action === "Refuse" && fact.op)
+      ? [fact, ...roleFacts(e.replica, role)]
+      : [fact];
   });
 }
+
+/** Whether a step gives a primary an acknowledgement that it counts. @type {(f: Frame) => boolean} */
+const isAcknowledgement = (f) =>
+  f.kind === "receive" &&
+  f.message?.kind === "prepare_ok" &&
+  f.replicas[f.message.to].up &&
+  !f.events?.some((e) => e.action === "Refuse");
+
+/**
+ * Who has acknowledged the op of a PrepareOK so far. A primary that stores the op counts itself.
+ * @type {(frames: Frame[], at: number) => Fact[]}
+ */
+function acknowledgementFacts(frames, at) {
+  const f = frames[at],
+    m = f.message;
+  if (!m || !isAcknowledgement(f)) return [];
+  const past = frames.slice(0, at + 1);
+  // A command of many steps may have delivered further ones.
+  if (past.some((p) => !ONE_STEP.test(p.command) && commandFact(p).kind === "runs")) return [];
+  const senders = past
+    .filter((p) => isAcknowledgement(p) && p.message?.view === m.view && p.message.op === m.op)
+    .map((p) => p.message?.from ?? m.from);
+  const { base, log } = f.replicas[m.to],
+    own = log[m.op - base - 1]?.body === "stored" ? [m.to] : [];
+  const replicas = [...new Set([...own, ...senders])].sort();
+  return [{ kind: "acknowledged", op: `${m.op}`, replicas, count: Math.ceil(f.replicas.length / 2) }];
+}
+
+/** @type {(s: import("./session.js").Replica) => string[]} */
+const namesOf = ({ base, log }) => [...Array(base).fill(""), ...log.map((e) => letter(e.request))];
+
+/** @type {(f: Frame, before: Frame) => Fact[]} */
+const lostOpFacts = (f, before) =>
+  f.events?.some((e) => e.action === "StallTruncate") // That action's own words name the op.
+    ? []
+    : f.replicas.flatMap((s, r) => lossFacts(r, namesOf(before.replicas[r]), namesOf(s)));
 
 /** Equal messages to several replicas make one fact. @type {(sent: Message[]) => Fact[]} */
 function sendFacts(sent) {
@@ -167,14 +235,16 @@ function factsAt(frames, at) {
   const sent = f.flight.filter((m) => !before.flight.some((old) => old.id === m.id));
   const facts = [
     ...causeFacts(f, before, sent),
+    ...acknowledgementFacts(frames, at),
     ...eventFacts(f),
+    ...lostOpFacts(f, before),
     ...sealFacts(f, before),
     ...sendFacts(sent),
     ...withholdingFacts(f, sent),
     ...replyFacts(f, before),
     ...foldFacts(frames, at),
   ];
-  return facts.length > 0 ? facts : [{ kind: "runs", word: f.command, topic: "Network" }];
+  return facts.length > 0 ? facts : [{ kind: "runs", word: f.command }];
 }
 
 /** @type {(frames: Frame[], at: number) => import("./sentences.js").Sentence[]} */

@@ -14,7 +14,7 @@ const HINTS = {
     steps: [
       "Crash r0",
       "Time out r1",
-      until("r2 acts on a timer and votes"),
+      until("r2 goes on with the view change"),
       "Drop DoViewChange from r2 to r1",
       "Crash r2",
       "Restart r2",

@@ -10,6 +10,8 @@ import (
 // merge is the latest merge of a session up to a step.
 type merge struct {
 	votes []message
+	// unused are the replicas whose votes had arrived, and which the merge has left out.
+	unused []int
 	// head is that of the chosen log.
 	head int
 	// started is the log with which the primary has started that view. It is nil if it never has.
@@ -25,6 +27,7 @@ func (s *step) merge() *merge {
 		return nil
 	}
 	m := &merge{votes: s.frames[at].Votes}
+	m.noteUnused(s.frames[:at+1])
 	for _, e := range s.frames[at].Events {
 		if e.Action == "MergeVotes" {
 			m.head, _ = strconv.Atoi(e.Args["op"]) // An empty log has none.
@@ -37,6 +40,23 @@ func (s *step) merge() *merge {
 		}
 	}
 	return m
+}
+
+// noteUnused finds the unused votes from the deliveries up to the merge.
+func (m *merge) noteUnused(frames []frame) {
+	elect, view := m.votes[0].To, m.votes[0].View
+	for _, f := range frames {
+		v := f.Message
+		isRefused := slices.ContainsFunc(f.Events, func(e action) bool { return e.Action == "Refuse" })
+		switch {
+		case !f.Replicas[elect].Up:
+			m.unused = nil
+		case f.Kind != "receive" || v.Kind != "do_view_change" || v.To != elect || v.View != view:
+		case !isRefused && m.voteOf(v.From).LogView < 0:
+			m.unused = append(m.unused, v.From)
+		}
+	}
+	m.unused = slices.Compact(slices.Sorted(slices.Values(m.unused)))
 }
 
 func (m message) head() int { return m.Base + len(m.Log) }
@@ -96,19 +116,21 @@ func (m *merge) reporting(evidence string, op int) []int {
 }
 
 var factsOfMerges = map[string]func(c claim, m *merge) bool{
-	"tie": func(_ claim, m *merge) bool {
-		return m.wins(lists.Map(m.votes, func(v message) int { return v.From }), m.votes[0].LogView)
+	"tie": func(c claim, m *merge) bool {
+		voters := lists.Map(m.votes, func(v message) int { return v.From })
+		return c.Count == len(m.votes) && m.wins(voters, m.votes[0].LogView)
 	},
+	"unused": func(c claim, m *merge) bool { return slices.Equal(c.Replicas, m.unused) },
 	"longestWins": func(c claim, m *merge) bool {
-		return m.wins(c.Replicas, c.View) && m.isLongest(c.Replicas[0]) &&
+		return c.Count == len(m.votes) && m.wins(c.Replicas, c.View) && m.isLongest(c.Replicas[0]) &&
 			every(m.votes, func(v message) bool { return v.LogView == c.View })
 	},
 	"latestWins": func(c claim, m *merge) bool {
-		return m.wins(c.Replicas, c.View) &&
+		return c.Count == len(m.votes) && m.wins(c.Replicas, c.View) &&
 			every(m.votes, func(v message) bool { return v.LogView <= c.View })
 	},
 	"olderWins": func(c claim, m *merge) bool {
-		return m.wins(c.Replicas, c.View) && m.isLongest(c.Replicas[0])
+		return c.Count == len(m.votes) && m.wins(c.Replicas, c.View) && m.isLongest(c.Replicas[0])
 	},
 	"longer": func(c claim, m *merge) bool { return m.voteOf(c.Peer).head() > m.winner().head() },
 	"later": func(c claim, m *merge) bool {

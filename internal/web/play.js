@@ -1,5 +1,13 @@
 // The playground's page. It holds the frames of one session and shows one of them.
-import { beginEntry, presentEntry, recordAddress, takeEntry, writeAddress } from "./address.js";
+import {
+  beginEntry,
+  leaveEntry,
+  onTravel,
+  presentEntry,
+  recordAddress,
+  takeEntry,
+  writeAddress,
+} from "./address.js";
 import { byId, control, dataOf, html, update } from "./dom.js";
 import { sentencesAt } from "./frame_facts.js";
 import { hintOf } from "./hints.js";
@@ -29,7 +37,8 @@ import { drawMerge, mergeAt } from "./votes.js";
 const BYTES_MAX = 100_000; // The engine enforces it too.
 const FREE_NOTE =
   "You are in control. Send a request and press Play, then crash the primary, " +
-  "cut a link or drop a message. If you go back and act, the later steps are replaced.";
+  "cut a link or drop a message. If you go back and act, the later steps are replaced, " +
+  "and your browser's Back returns to them.";
 /** Each label says what internal/sim/scenario/invariants.go checks. */
 const INVARIANTS = [
   ["CommitAgree", "Replicas agree on committed ops"],
@@ -94,7 +103,9 @@ function hashOf() {
 function complain(text) {
   byId("error").textContent = text;
   byId("error").hidden = !text;
-  if (text && frames.length > 0) setPlaying(false);
+  if (!text || frames.length === 0) return;
+  setPlaying(false);
+  showLesson(frames[at]); // A list may show a choice that has failed.
 }
 
 /** Runs the user's actions one after the other. @type {(task: () => unknown) => void} */
@@ -194,10 +205,10 @@ async function loadAddress(entry) {
     } else if (steps) await load(scenarioOf(steps.filter(Boolean)), step, { entry, flaw });
     else await loadLesson(query.get("lesson") ?? (hash ? "" : lessonNames()[0]), step, { entry, flaw });
   } finally {
-    // An entry that has not opened may hold an earlier session. Only a new link is overwritten.
+    // An entry that has not opened may hold an earlier session. Only a new link is given up.
     const spare = entry.isNew ? entry : undefined;
     if (frames.length === 0) await loadLesson(lessonNames()[0], 0, { entry: spare });
-    else if (frames === old) takeEntry(spare, hashOf());
+    else if (frames === old && !(await leaveEntry(entry))) takeEntry(spare, hashOf());
   }
 }
 
@@ -212,7 +223,9 @@ async function act(command) {
   if (!answer.frames)
     throw new Error("A replica has stopped on a failed assertion. Go back a step.");
   if (lesson) left = { lesson, at };
+  const dropsSteps = past.length < frames.length;
   [frames, lesson, script] = [[...past, ...answer.frames], "", undefined];
+  if (dropsSteps) beginEntry(hashOf());
   show(at + 1);
 }
 
@@ -481,6 +494,9 @@ function show(step) {
   update(byId("flight"), flightRows(f));
   const merge = mergeAt(frames, at);
   byId("votes").hidden = !merge;
+  // Five replicas leave no room for the card above them.
+  const isBeside = f.replicas.length > 3 && matchMedia("(min-width: 1151px)").matches;
+  byId(isBeside ? "client" : "logs").before(byId("votes"));
   update(byId("votes"), merge ? drawMerge(merge) : []);
   update(byId("target"), [
     html("option", { value: "" }, "to the primary"),
@@ -545,11 +561,7 @@ function show(step) {
   const fresh = Object.keys(f.broken).filter((name) => !frames[at - 1]?.broken[name]);
   update(byId("sentence"), [
     html("strong", {}, sentence.text),
-    html(
-      "span",
-      { class: "hint" },
-      ` ${textOf(more.slice(0, 3))}${more.length > 3 ? " …" : waitHint(f)}`,
-    ),
+    html("span", { class: "hint" }, ` ${textOf(more)}${waitHint(f)}`),
     html(
       "span",
       { class: "alarm" },
@@ -720,6 +732,7 @@ function listen() {
       End: "last",
       " ": "play",
       r: "request",
+      R: "request",
     }[event.key];
     if (!id) return;
     event.preventDefault();
@@ -746,10 +759,7 @@ function listen() {
   );
   onChange("mutant", changeDefect);
   onChange("file", open);
-  window.addEventListener("popstate", () => {
-    const entry = presentEntry();
-    enqueue(() => loadAddress(entry));
-  });
+  onTravel((entry) => enqueue(() => loadAddress(entry)));
 }
 
 enqueue(async () => {

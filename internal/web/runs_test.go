@@ -26,9 +26,9 @@ import (
 
 // replica is what all three kinds of run know of a replica.
 type replica struct {
-	status                          string
-	view, primary, commit, executed int
-	voters                          []int
+	status                                   string
+	view, logView, primary, commit, executed int
+	voters                                   []int
 	// log names the entries from op 1 on, and bodies has the op of each stored one by its name.
 	log    []string
 	bodies map[string]int
@@ -44,8 +44,9 @@ type action struct {
 type step struct {
 	number        int
 	before, after []replica
-	// earlier are the steps before this one.
+	// earlier are the steps before this one, and next is the one after it, or nil.
 	earlier []*step
+	next    *step
 	actions []action
 	// frames is nil outside the playground. This step leads to the one with its number.
 	frames []frame
@@ -68,7 +69,7 @@ type message struct {
 }
 
 type frame struct {
-	Kind, Command                 string
+	Kind, Command, Note           string
 	Replica                       int
 	Message                       *message
 	Events                        []action
@@ -76,10 +77,10 @@ type frame struct {
 	Requests, Output              []string
 	Broken                        map[string]string
 	Replicas                      []struct {
-		Up, Paused, Sealed              bool
-		Status                          string
-		View, Base, Executed, Committed int
-		Log                             []struct {
+		Up, Paused, Sealed                       bool
+		Status                                   string
+		View, LogView, Base, Executed, Committed int
+		Log                                      []struct {
 			Request int
 			Body    string
 		}
@@ -153,7 +154,7 @@ func (f *frame) replicas() (all []replica) {
 		s := replica{
 			status: r.Status, view: r.View, primary: r.View % len(f.Replicas), commit: r.Committed,
 			executed: r.Executed, voters: lists.Span(0, len(f.Replicas)-1), log: make([]string, r.Base),
-			bodies: map[string]int{},
+			bodies: map[string]int{}, logView: r.LogView,
 		}
 		for _, e := range r.Log {
 			s.log = append(s.log, letter(e.Request))
@@ -169,6 +170,9 @@ func (f *frame) replicas() (all []replica) {
 func letter(request int) string { return string(rune('a' + request - 1)) }
 
 func (r *run) add(s *step) {
+	if len(r.steps) > 0 {
+		r.steps[len(r.steps)-1].next = s
+	}
 	s.earlier, r.steps = r.steps, append(r.steps, s)
 }
 
@@ -194,7 +198,7 @@ func replicasOfCore(s *core.State, count int) (all []replica) {
 		all = append(all, replica{
 			status: string(r.Status), view: int(r.View), primary: s.Primary(r.View),
 			commit: int(r.CommitMax), executed: int(r.CommitMin), voters: s.VotersOf(r.View).Members(),
-			log: lists.Map(r.Log.Above(0), corerun.OpName), bodies: bodies,
+			log: lists.Map(r.Log.Above(0), corerun.OpName), bodies: bodies, logView: int(r.LogView),
 		})
 	}
 	return all
@@ -210,7 +214,7 @@ func replicasOfVSR(s *vsr.State) (all []replica) {
 			status: s.Status(r).String(), view: int(s.View(r)), primary: int(s.View(r)) % s.Replicas(),
 			commit: int(s.CommitMax(r)), executed: int(s.CommitMin(r)),
 			voters: lists.Span(0, s.Replicas()-1), log: lists.Map(s.Log(r), vsr.Entry.String),
-			bodies: bodies,
+			bodies: bodies, logView: int(s.LogView(r)),
 		})
 	}
 	return all

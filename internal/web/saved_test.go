@@ -50,8 +50,11 @@ func open(t *testing.T, text string) (frames []frame, isRefused bool) {
 
 func TestADamagedSessionOpensAsItselfOrGetsAMessage(t *testing.T) {
 	t.Parallel()
-	refused := 0
-	for seed := range uint64(12) {
+	refused, sessions := 0, 12
+	if testing.Short() {
+		sessions = 3
+	}
+	for seed := range uint64(sessions) {
 		r := rand.New(rand.NewPCG(seed, 2)) //nolint:forbidigo // The seed is fixed.
 		commands := strings.TrimSuffix(randomSession(t, seed), "----\n")
 		blocks := strings.ReplaceAll(commands, "\n", "\n----\n\n")
@@ -74,7 +77,7 @@ func TestADamagedSessionOpensAsItselfOrGetsAMessage(t *testing.T) {
 		}
 	}
 	assert.Positive(t, refused)
-	t.Logf("%d of %d damaged files got a message", refused, 12*3*len(damages))
+	t.Logf("%d of %d damaged files got a message", refused, sessions*3*len(damages))
 }
 
 func TestAFileWithoutAChecksumIsComparedByItsOutput(t *testing.T) {

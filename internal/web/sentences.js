@@ -23,7 +23,8 @@
  * @property {number} [count]
  * @property {number} [total] that of which count is a part
  * @property {string} [request] its letter
- * @property {string} [word] a role, a reason, or the text of a command or of a failure
+ * @property {string[]} [entries] the names of the log entries from op on
+ * @property {string} [word] a role, a reason, a timer, or the text of a command or of a failure
  * @property {Named} [message]
  */
 /** @typedef {{text: string, topic: string, facts: Fact[]}} Sentence */
@@ -35,8 +36,6 @@ const listed = (replicas = []) => new Intl.ListFormat("en").format(replicas.map(
 const byNumber = ({ replicas }, one, several) => (replicas?.length === 1 ? one : several);
 /** @type {(fact: Fact) => string} */
 const opOf = ({ op }) => (op ? `op ${op}` : "an op");
-/** @type {(fact: Fact) => string} */
-const reasonOf = ({ word }) => (word ? `, with the reason "${word.replaceAll("_", " ")}"` : "");
 /** @type {(fact: Fact) => string} */
 const toPeer = ({ peer }) => (peer === undefined ? "" : ` to r${peer}`);
 
@@ -53,12 +52,89 @@ function sharedLogOf(fact) {
   return byNumber(fact, `the log of ${voters}`, `the log that ${voters} share`);
 }
 
+/**
+ * What the reasons of impl/vsr/refusal.go say. The role that follows a refusal says all of those
+ * that are empty here.
+ * @type {Record<string, string>}
+ */
+const REASONS = {
+  cluster: "it is of another cluster",
+  group: "it is of another group",
+  sender: "its sender is not the one that may send it",
+  command: "the protocol has no handler for it",
+  in_transition: "a change of view or log is not on disk yet",
+  not_primary: "it is meant for the primary of its view",
+  queue_full: "the queue of requests is full",
+  too_large: "it is too large",
+  operation: "its operation is not for the log",
+  under_way: "that request is already under way",
+  stale: "it is out of date",
+  newer: "it is of a later view",
+  status: "",
+  unknown_op: "nothing waits for the op that it names",
+  prepare: "",
+  unsolicited: "no open request matches it",
+  repeated: "it has arrived before",
+  broken_log: "its log is not well formed",
+  divergence: "its log lacks a committed op",
+  too_long: "it has too many uncommitted ops",
+  too_many_reads: "too many reads are waiting",
+  view_changed: "its view has ended",
+  other_round: "it answers another question",
+  wiped: "the replica has lost its disk",
+};
+
+/** What a replica does with a prepare, by its class in impl/vsr/classify.go. @type {Words} */
+const CLASSES = {
+  next: (f) => `accepts ${opOf(f)} as the next of its log`,
+  fill: (f) => `accepts the missing body of ${opOf(f)}`,
+  gap: (f) => `does not store ${opOf(f)} now`,
+  duplicate: (f) => `already stores ${opOf(f)}`,
+  storing: (f) => `is already writing ${opOf(f)}`,
+  conflict: (f) => `does not store ${opOf(f)}, which does not fit its log`,
+  old_view: (f) => `does not store ${opOf(f)}, which is of an earlier view`,
+  newer_view: (f) => `does not store ${opOf(f)}, which is of a later view`,
+  not_normal: (f) => `does not store ${opOf(f)} outside normal operation`,
+  is_primary: (f) => `does not store ${opOf(f)}, being the primary`,
+  transferring: (f) => `does not store ${opOf(f)} while it installs a checkpoint`,
+  released: (f) => `has already committed and discarded ${opOf(f)}`,
+};
+
+/** What has set off a step in which time has passed. @type {Record<string, string>} */
+const TIMERS = {
+  heartbeat: "acts on its heartbeat timer",
+  retransmit: "acts on its retransmission timer",
+  repair: "acts on its repair timer",
+  probe: "acts on its probe timer",
+  repeat: "acts on the timer that repeats a view change",
+  timeout: "times out",
+  tick: "goes on with the view change at its next tick",
+};
+
+/** A trace may have any text as a key. @type {<T>(table: Record<string, T>, key?: string) => T | undefined} */
+const lookUp = (table, key = "") => (Object.hasOwn(table, key) ? table[key] : undefined);
+
+/** @type {(fact: Fact) => string} */
+function refusalOf(fact) {
+  const what = fact.message || fact.request ? "it" : "an input",
+    recorded = fact.word && `the recorded reason is "${fact.word}"`;
+  const reason = fact.op ? `op ${fact.op} is already committed` : (lookUp(REASONS, fact.word) ?? recorded);
+  return reason ? `refuses ${what}: ${reason}` : `refuses ${what}`;
+}
+
+/** @type {(fact: Fact) => string} */
+function lostOpsOf({ op, entries = [] }) {
+  const ops = entries.length === 1 ? `op ${op}` : `ops ${op} to ${Number(op) + entries.length - 1}`;
+  return `${ops} (${new Intl.ListFormat("en").format(entries)})`;
+}
+
 /** The actions that a replica records, by their names in a trace. @type {Words} */
 const ACTIONS = {
   ClientRequest: (f) => `numbers ${f.request ? `request ${f.request}` : "a request"} as ${opOf(f)}`,
   BeginAppend: (f) => `begins to write ${opOf(f)}`,
   PrimaryStore: (f) => `stores its own copy of ${opOf(f)}`,
-  ReceivePrepare: (f) => `stores ${opOf(f)}`,
+  ReceivePrepare: (f) =>
+    f.word === "header" ? `takes only the header of ${opOf(f)}` : `stores ${opOf(f)}`,
   DropAppends: () => "gives up the ops that it was writing",
   Acknowledge: (f) => `acknowledges ${opOf(f)}`,
   PrimaryCommit: (f) => `commits ${opOf(f)}`,
@@ -68,13 +144,15 @@ const ACTIONS = {
   PipelineExecute: (f) => `executes ${opOf(f)} from its pipeline`,
   StallTruncate: (f) => `deletes ${opOf(f)} from its log`,
   BeginFill: (f) => `begins to write the body of ${opOf(f)}`,
-  RepairPrepare: (f) => `stores the body of ${opOf(f)}`,
+  RepairPrepare: (f) =>
+    `stores the body of ${opOf(f)}` +
+    (f.word === "chosen" ? " for the log that it has chosen, which is not its own yet" : ""),
   RefuseFill: (f) => `gives up writing the body of ${opOf(f)}`,
   RepairHeader: (f) => `receives the header of ${opOf(f)}`,
   RepairHeaders: () => "receives earlier headers of its log",
   RaiseHead: (f) => `extends its log to ${opOf(f)}`,
-  Admit: (f) => `classifies ${opOf(f)} as "${f.word?.replaceAll("_", " ")}"`,
-  Refuse: (f) => `refuses ${f.message || f.request ? "it" : "an input"}${reasonOf(f)}`,
+  Admit: (f) => lookUp(CLASSES, f.word)?.(f) ?? `classifies ${opOf(f)} as "${f.word}"`,
+  Refuse: refusalOf,
   ReceiveRead: () => "receives a read",
   ConfirmReads: (f) => `confirms for a read that it is in view ${f.view}`,
   Read: () => "answers a read",
@@ -124,7 +202,9 @@ const DEEDS = {
   replies: (f) => `replies to request ${f.request}`,
   repliesAgain: (f) => `replies to request ${f.request}, which was answered before`,
   rejects: (f) => `tells the client that request ${f.request} is refused`,
-  timer: () => "acts on a timer",
+  timer: (f) => lookUp(TIMERS, f.word) ?? "acts on a timer",
+  loses: (f) => `no longer has ${lostOpsOf(f)} in its log`,
+  awaits: (f) => `does not have ${opOf(f)} yet`,
   finishes: () => "hears that its state machine has finished an op",
   sealed: (f) => `now knows that view ${f.view} is sealed`,
   leads: (f) => `is the primary of view ${f.view}`,
@@ -166,28 +246,44 @@ const STATEMENTS = {
   learners: (f) =>
     `${listed(f.replicas)} ${byNumber(f, "is no voter", "are no voters")} in view ${f.view}`,
   quorum: (f) => `The protocol's ${f.word} quorum is ${f.count} of the ${f.total} voters`,
-  tie: () => "All votes have the same log view and length, so they tie",
+  acknowledged: (f) =>
+    `Op ${f.op} needs ${f.count} acknowledgements, and has ${f.replicas?.length}: ` +
+    `from ${listed(f.replicas)}`,
+  tie: (f) => `These ${f.count} votes have the same log view and length, so they tie`,
   longestWins: (f) =>
-    `All votes have log view ${f.view}, and the longest log wins: ${sharedLogOf(f)}`,
-  latestWins: (f) => `The winner is ${sharedLogOf(f)}: it has the latest log view, ${f.view}`,
-  olderWins: (f) => `The winner is ${sharedLogOf(f)}: it is the longest, of log view ${f.view}`,
+    `These ${f.count} votes have log view ${f.view}, and the longest log wins: ${sharedLogOf(f)}`,
+  latestWins: (f) =>
+    `The winner is ${sharedLogOf(f)}: of these ${f.count} votes it has the latest log view, ${f.view}`,
+  olderWins: (f) =>
+    `The winner is ${sharedLogOf(f)}: of these ${f.count} votes it is the longest, of log view ${f.view}`,
+  unused: (f) =>
+    `The ${byNumber(f, "vote", "votes")} of ${listed(f.replicas)} had arrived too, and ` +
+    `${byNumber(f, "is", "are")} not used`,
   longer: (f) => `The log of r${f.peer} is longer`,
   later: (f) => `The log of r${f.peer} has a later log view, ${f.view}`,
   dropped: (f) => `Op ${f.op} is dropped`,
   kept: (f) => `The chosen log keeps every op of that log, up to op ${f.op}`,
-  bodiless: (f) => `No vote has the body of op ${f.op}`,
+  bodiless: (f) => `None of these votes has the body of op ${f.op}`,
   nacks: (f) =>
     f.replicas?.length
       ? `${listed(f.replicas)} ${byNumber(f, "nacks", "nack")} op ${f.op}`
-      : `No vote nacks op ${f.op}`,
+      : `None of them nacks op ${f.op}`,
 };
 
 /**
- * The fact of an action that a replica has recorded. view is that replica's view after the step.
- * @type {(e: Action, view: number) => Fact}
+ * The fact of an action that a replica has recorded. after is that replica's state after the step.
+ * hasChosen says that it is the primary of a view whose log it has not taken as its own yet.
+ * @type {(e: Action, after: {view: number, hasChosen: boolean, lacksBody: boolean}) => Fact}
  */
-export function actionFact({ replica, action, args }, view) {
+export function actionFact({ replica, action, args }, { view, hasChosen, lacksBody }) {
   if (!Object.hasOwn(ACTIONS, action)) return { kind: "records", replica, word: action };
+  /** @type {Record<string, string | undefined>} */
+  const words = {
+    Admit: args.class,
+    Refuse: args.reason,
+    ReceivePrepare: lacksBody ? "header" : undefined,
+    RepairPrepare: hasChosen ? "chosen" : undefined,
+  };
   const isOfAnotherView = /^(Begin(ViewChange|Adopt|Epoch)|Abstain)$/.test(action);
   return {
     kind: action,
@@ -197,8 +293,17 @@ export function actionFact({ replica, action, args }, view) {
     view: isOfAnotherView ? Number(args.view ?? 0) : view,
     peer: args.to ? Number(args.to) : undefined,
     replicas: args.quorum?.match(/\d+/g)?.map(Number),
-    word: action === "Admit" ? args.class : args.reason,
+    word: words[action],
   };
+}
+
+/**
+ * The ops that a log has lost. Both logs name their entries from op 1 on; an unknown name is empty.
+ * @type {(replica: number, before: string[], after: string[]) => Fact[]}
+ */
+export function lossFacts(replica, before, after) {
+  const first = before.findIndex((name, i) => name && after[i] !== "" && after[i] !== name);
+  return first < 0 ? [] : [{ kind: "loses", replica, op: `${first + 1}`, entries: before.slice(first) }];
 }
 
 /** Whether an action leaves the reader asking what its replica now is. @type {(action: string) => boolean} */
@@ -225,15 +330,17 @@ export function tell(facts) {
   const groups = [];
   for (const fact of facts) {
     const last = groups.at(-1);
-    if (last?.length === 1 && fact.replica !== undefined && fact.replica === last[0].replica)
-      last.push(fact);
+    // The reason of a refusal ends its sentence.
+    const hasRoom = last?.length === 1 && last[0].kind !== "Refuse";
+    if (hasRoom && fact.replica !== undefined && fact.replica === last[0].replica) last.push(fact);
     else groups.push([fact]);
   }
   return groups.map((group, i) => {
     const { replica, kind } = group[0],
       topic = group.findLast((f) => f.topic)?.topic ?? "";
     if (replica === undefined) return { text: `${STATEMENTS[kind](group[0])}.`, topic, facts: group };
-    const subject = groups[i - 1]?.[0].replica === replica ? "It" : `r${replica}`,
+    const before = groups[i - 1]?.at(-1);
+    const subject = before?.replica === replica && before.kind !== "Refuse" ? "It" : `r${replica}`,
       deeds = group.map((f) => (ACTIONS[f.kind] ?? DEEDS[f.kind])(f));
     const and = deeds[0].includes(",") ? ", and " : " and ";
     return { text: `${subject} ${deeds.join(and)}.`, topic, facts: group };

@@ -3,10 +3,12 @@ package web_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io/fs"
 	"os/exec"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -14,6 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verify"
 	"github.com/viewstamp/viewstamp/traces/testdata"
 )
 
@@ -64,6 +67,7 @@ func requireTrue(t *testing.T, runs []run) {
 		for at, s := range r.steps {
 			all = append(all, s)
 			require.NotEmpty(t, told[at], "step %d of %s", s.number, r.name)
+			requireUnusedVotesNamed(t, r.name, s, told[at])
 			for _, said := range told[at] {
 				require.NotEmpty(t, said.Facts, "%q declares no facts", said.Text)
 				require.False(t, unfilled.MatchString(said.Text), said.Text)
@@ -86,6 +90,49 @@ func requireTrue(t *testing.T, runs []run) {
 	t.Logf("%d runs, %d steps, %d facts of %d kinds", len(runs), len(all), facts, len(examples))
 }
 
+// requireUnusedVotesNamed checks the one fact without which a card's other facts would mislead.
+func requireUnusedVotesNamed(t *testing.T, name string, s *step, told []sentence) {
+	t.Helper()
+	if s.frames == nil || s.frames[s.number].Votes == nil || len(s.merge().unused) == 0 {
+		return
+	}
+	namesThem := func(said sentence) bool { return said.Facts[0].Kind == "unused" }
+	require.True(t, slices.ContainsFunc(told, namesThem), "step %d of %s", s.number, name)
+}
+
+var (
+	anyValue    = regexp.MustCompile(`(log views?|commit number) (is |are |now )*\d`)
+	logViewsAre = regexp.MustCompile(`(r\d(?: and r\d)?) now ha(?:s|ve) log view (\d)`)
+)
+
+// requireTrueNotes compares the values in a lesson's texts with each step that shows the text.
+func requireTrueNotes(t *testing.T, r run) {
+	t.Helper()
+	for _, s := range r.steps {
+		note := s.frames[s.number].Note
+		require.NotRegexp(t, anyValue, logViewsAre.ReplaceAllString(note, ""),
+			"%s states a value in a form that this test cannot check", r.name)
+		for _, stated := range logViewsAre.FindAllStringSubmatch(note, -1) {
+			for _, replica := range numbersIn(stated[1]) {
+				require.Equal(t, numbersIn(stated[2])[0], s.after[replica].logView,
+					"step %d of %s: %s", s.number, r.name, stated[0])
+			}
+		}
+	}
+}
+
+// leavesOutAVote has a merge that does not use the longer vote of r4.
+const leavesOutAVote = `cluster server stepwise replicas=5 level=5
+request to=r0
+lose prepare from=r0 to=r1
+lose prepare from=r0 to=r2
+lose prepare from=r0 to=r3
+receive prepare from=r0 to=r4
+crash r0
+step n=98
+----
+`
+
 func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 	t.Parallel()
 	lessons, err := fs.Glob(testdata.Files(), "lessons/*.txt")
@@ -96,18 +143,44 @@ func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 		text, err := fs.ReadFile(testdata.Files(), name)
 		require.NoError(t, err)
 		runs = append(runs, sessionRun(t, name, string(text)))
+		requireTrueNotes(t, runs[len(runs)-1])
 	}
+	runs = append(runs, sessionRun(t, leavesOutAVote, leavesOutAVote))
 	// A backup's timeout takes no time, and its paused disk keeps it from sending.
 	// Time passes without a message when all replicas are down.
 	paused := "cluster server stepwise\nhold r1 disk\ntimeout r1\ntimeout r1\n" +
 		"crash r0\ncrash r1\ncrash r2\nstep\n----\n"
 	runs = append(runs, sessionRun(t, paused, paused))
-	for seed := range uint64(200) {
+	sessions := uint64(200)
+	if testing.Short() {
+		sessions = 25
+	}
+	for seed := range sessions {
 		text := randomSession(t, seed)
 		runs = append(runs, sessionRun(t, text, text))
 	}
 	requireTrue(t, runs)
 }
+
+// requireTrueStory checks the terminal's account of a counterexample. The sentence of a module
+// describes the correct action, so it must not stand at the step that only the mutant takes.
+func requireTrueStory(t *testing.T, cfg spec.Cfg, found *check.Counterexample) {
+	t.Helper()
+	story, err := check.Story(cfg, cfg.Mutant, false, found)
+	require.NoError(t, err)
+	page, _, err := verify.CounterexamplePage(found)
+	require.NoError(t, err)
+	var want string
+	for _, f := range page.Failures {
+		if strings.HasPrefix(f.Why, "Only the mutant") {
+			want = fmt.Sprintf("%d. only the mutant", f.Step+page.Offset)
+		}
+	}
+	assert.Equal(t, want, regexp.MustCompile(`\d+\. only the mutant`).FindString(story), cfg.Name)
+}
+
+// sampledMutants are the mutants of VSR in the short tests. The others need longer searches.
+var sampledMutants = []string{"stale_body", "start_hollow", "no_nonce"}
 
 func TestEachSentenceOfAMutantsPageIsTrueOfItsStep(t *testing.T) {
 	t.Parallel()
@@ -116,11 +189,13 @@ func TestEachSentenceOfAMutantsPageIsTrueOfItsStep(t *testing.T) {
 	var runs []run
 	for _, cfg := range manifest.Select(func(c spec.Cfg) bool {
 		hasPage := slices.Contains([]string{"VSR", "Core", "CoreReplay"}, c.Module)
-		return c.Mutant != "" && c.Tier == spec.TierCI && hasPage
+		isSampled := !testing.Short() || c.Module != "VSR" || slices.Contains(sampledMutants, c.Mutant)
+		return c.Mutant != "" && c.Tier == spec.TierCI && hasPage && isSampled
 	}) {
 		outcome, err := check.Go(t.Context(), cfg, check.Options{Workers: 1})
 		require.NoError(t, err)
 		runs = append(runs, mutantRun(t, cfg.Name, outcome.Counterexample))
+		requireTrueStory(t, cfg, outcome.Counterexample)
 	}
 	require.NotEmpty(t, runs)
 	requireTrue(t, runs)

@@ -33,6 +33,7 @@
  * @property {Replica[]} replicas
  * @property {Message[]} flight
  * @property {Message[]} [votes]
+ * @property {number[]} [unused]
  * @property {Message[]} [drops]
  * @property {string[]} requests
  * @property {Record<string, string>} broken

@@ -1,5 +1,5 @@
 // Reads the steps of the trace page from its data, and the facts of each step. It draws nothing.
-import { actionFact, needsRole, roleFacts, tell } from "./sentences.js";
+import { actionFact, lossFacts, needsRole, roleFacts, tell } from "./sentences.js";
 
 /** @typedef {import("./sentences.js").Fact} Fact */
 /**
@@ -81,8 +81,14 @@ const QUORUM_OF_ACTION = { PrimaryCommit: "replication", MergeVotes: "view-chang
 
 /** @type {(data: Trace, steps: Row[], s: Row) => import("./sentences.js").Sentence[]} */
 export function sentencesOfStep(data, steps, s) {
-  const { replica, action, voters } = s,
-    facts = [actionFact(s, s.view)];
+  const { replica, action, voters, view } = s,
+    logView = s.state[data.fields.indexOf("log_view")],
+    isElect = s.status === "view_change" && s.primary === replica;
+  const hasChosen = isElect && logView !== "" && Number(logView) < view,
+    lacksBody = !!data.logs && !s.holds(s.args.op);
+  const facts = [actionFact(s, { view, hasChosen, lacksBody })];
+  if (data.logs && s.before && action !== "StallTruncate")
+    facts.push(...lossFacts(replica, data.logs[s.before.number - 1], data.logs[s.number - 1]));
   if (needsRole(action)) facts.push(...roleFacts(replica, { ...s, isVoter: voters.includes(replica) }));
   for (const name of data.sends?.[s.number - 1] ?? [])
     facts.push({ kind: "sends", replica, message: { name } });

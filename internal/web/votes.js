@@ -7,7 +7,13 @@ import { letter } from "./session.js";
 /** @typedef {import("./sentences.js").Fact} Fact */
 /** @typedef {import("./session.js").Frame} Frame */
 /** @typedef {import("./session.js").Message} Message */
-/** @typedef {{votes: Message[], winner: Message, head: number}} Merge head is that of the merged log. */
+/**
+ * @typedef {object} Merge
+ * @property {Message[]} votes
+ * @property {number[]} unused the senders of votes that had arrived, and are left out
+ * @property {Message} winner
+ * @property {number} head that of the merged log
+ */
 
 /** @type {Record<string, string>} */
 const EVIDENCE = { stored: "has body", corrupt: "corrupt", unknown: "cannot tell" };
@@ -44,7 +50,7 @@ export function mergeAt(frames, at) {
     [latest, longest] = [latestOf(votes), longestOf(votes)];
   const takesLongest = /\bmutant=longest_log\b/.test(frames[0].command);
   const winner = takesLongest && headOf(longest) > headOf(latest) ? longest : latest;
-  return { votes, winner, head: Number(event?.args.op ?? 0) };
+  return { votes, unused: merged.unused ?? [], winner, head: Number(event?.args.op ?? 0) };
 }
 
 /** @type {(votes: Message[]) => Message} */
@@ -56,16 +62,17 @@ const latestOf = (votes) =>
 /** @type {(merge: Merge, winner: Message) => Fact[]} */
 function winnerFacts({ votes }, winner) {
   const view = logViewOf(winner),
+    count = votes.length,
     replicas = votes.filter((v) => sameLog(v, winner)).map((v) => v.from);
   const [latest, longest] = [latestOf(votes), longestOf(votes)];
-  if (replicas.length === votes.length) return [{ kind: "tie" }];
-  if (votes.every((v) => logViewOf(v) === view)) return [{ kind: "longestWins", replicas, view }];
+  if (replicas.length === votes.length) return [{ kind: "tie", count }];
+  if (votes.every((v) => logViewOf(v) === view)) return [{ kind: "longestWins", replicas, view, count }];
   if (logViewOf(latest) > view) {
     const later = { kind: "later", peer: latest.from, view: logViewOf(latest) };
-    return [{ kind: "olderWins", replicas, view }, later];
+    return [{ kind: "olderWins", replicas, view, count }, later];
   }
   const longer = headOf(longest) > headOf(winner) ? [{ kind: "longer", peer: longest.from }] : [];
-  return [{ kind: "latestWins", replicas, view }, ...longer];
+  return [{ kind: "latestWins", replicas, view, count }, ...longer];
 }
 
 /**
@@ -102,13 +109,19 @@ function fateFacts({ votes, head }, winner) {
 
 /** @type {(merge: Merge) => import("./sentences.js").Sentence[]} */
 export const sentencesOfMerge = (merge) =>
-  tell([...winnerFacts(merge, merge.winner), ...fateFacts(merge, merge.winner)]);
+  tell([
+    ...winnerFacts(merge, merge.winner),
+    ...fateFacts(merge, merge.winner),
+    ...(merge.unused.length > 0 ? [{ kind: "unused", replicas: merge.unused }] : []),
+  ]);
 
-/** @type {(vote: Message, winner: Message, op: number) => HTMLElement} */
-function opCell(vote, winner, op) {
+/** @type {(merge: Merge, vote: Message, op: number) => HTMLElement} */
+function opCell({ votes, winner }, vote, op) {
   const own = entryOf(vote, op),
     evidence = op <= headOf(winner) ? evidenceOf(vote, winner, op) : "";
-  const nacked = `nacks ${letter(entryOf(winner, op)?.request ?? 0)}`;
+  // Nacks decide only about an op whose body no vote has.
+  const isSupplied = votes.some((v) => evidenceOf(v, winner, op) === "stored");
+  const nacked = `${isSupplied ? "lacks" : "nacks"} ${letter(entryOf(winner, op)?.request ?? 0)}`;
   const report = evidence === "nack" ? nacked : EVIDENCE[evidence];
   return html(
     "td",
@@ -139,7 +152,7 @@ export function drawMerge(merge) {
         winners.includes(vote) ? html("small", {}, verdict) : "",
       ),
       html("td", {}, html("b", {}, `${logViewOf(vote)}`)),
-      ...ops.map((op) => opCell(vote, winner, op)),
+      ...ops.map((op) => opCell(merge, vote, op)),
     ),
   );
   return [

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/web"
 )
 
@@ -76,4 +77,11 @@ func TestALinkWithoutATargetIsAnError(t *testing.T) {
 		Data: []byte("| step | VRR |\n| a step | 4.1 | R99 | `A` | `A` | - | `A` | - |\n"),
 	}})
 	assert.ErrorContains(t, err, "A links to R99, which is not in docs/reference/rules.md")
+}
+
+func TestEveryRefusalHasWords(t *testing.T) {
+	t.Parallel()
+	for _, reason := range vsr.Refusals() {
+		assert.Contains(t, web.Inline("sentences.js"), "\n  "+reason.String()+`: "`)
+	}
 }

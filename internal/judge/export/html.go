@@ -68,6 +68,8 @@ type pageData struct {
 	// Messages are [from, to, sent, received, text]; from is -1 for a client. Those of a
 	// counterexample also say whether they are blamed.
 	Messages [][]any `json:"messages"`
+	// Lines has each event's line in the file, if that differs from the number that the page gives it.
+	Lines []int `json:"lines,omitempty"`
 	// IsCore is set for a behaviour of Core.
 	IsCore     bool                     `json:"isCore,omitempty"`
 	References map[string][]web.Passage `json:"references"`
@@ -120,6 +122,9 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 			event = append(event, field.Value)
 		}
 		data.Events = append(data.Events, event)
+		if t.Path != "" && p.Offset == 0 {
+			data.Lines = append(data.Lines, e.Line())
+		}
 	}
 	data.addMessages(t)
 	title, about := pageTitle(t)

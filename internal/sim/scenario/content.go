@@ -85,12 +85,13 @@ func evidenceOf(vote *wire.DoViewChange, i int) string {
 	return "unknown"
 }
 
-// mergedVotes returns the votes that a primary-elect has merged in the current step, if any.
-func (s *stage) mergedVotes() (votes []*message) {
+// mergedVotes returns the votes that a primary-elect has merged in the current step, if any. unused
+// are the senders of the further votes that it holds.
+func (s *stage) mergedVotes() (votes []*message, unused []int) {
 	merges := func(e event) bool { return e.Action == string(vsr.ActionMergeVotes) }
 	i := slices.IndexFunc(s.move.Events, merges)
 	if i < 0 || !s.cluster.Up(s.move.Events[i].Replica) {
-		return nil
+		return nil, nil
 	}
 	elect := s.move.Events[i].Replica
 	held := s.cluster.Core(elect).Footing()
@@ -99,5 +100,10 @@ func (s *stage) mergedVotes() (votes []*message) {
 			votes = append(votes, messageOf(sim.Packet{From: voter, To: elect, Message: vote}))
 		}
 	}
-	return votes
+	for voter, vote := range held.Votes {
+		if vote != nil && !slices.Contains(held.Voters, voter) {
+			unused = append(unused, voter)
+		}
+	}
+	return votes, unused
 }

@@ -40,6 +40,8 @@ type frame struct {
 	Refused string `json:"refused,omitempty"`
 	// Votes are those that a primary-elect has merged in this step.
 	Votes []*message `json:"votes,omitempty"`
+	// Unused are the replicas whose votes it has received, and has left out of that merge.
+	Unused []int `json:"unused,omitempty"`
 }
 
 // message describes a packet, a reply or a filter. The client, and "any replica", are -1.
@@ -207,7 +209,7 @@ func (s *stage) frame(command, note string) json.RawMessage {
 		Judged: s.server != nil, Refused: s.rejection,
 	}
 	f.Events = f.Events[:min(len(f.Events), eventsMax)]
-	f.Votes = s.mergedVotes()
+	f.Votes, f.Unused = s.mergedVotes()
 	if f.Kind == "check" {
 		f.Output = s.out
 	}

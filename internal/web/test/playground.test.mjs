@@ -100,7 +100,9 @@ for (const [build, serve] of Object.entries({
         for (const [sentence, note, kinds] of steps.slice(0, -1)) {
           assert.doesNotMatch(sentence, /undefined|NaN|records|no message is sent|scenario runs/, file);
           assert.doesNotMatch(note, /You are in control/, file);
-          assert.equal(kinds, sentence === steps[0][0] ? "" : "Rule,TLA+,Go", sentence);
+          const isOutside = /^(All|The link|The network|A \w+ .* is lost|r\d crashes)/.test(sentence);
+          assert.equal(kinds, isOutside ? "" : "Rule,TLA+,Go", sentence);
+          assert.doesNotMatch(sentence, /…|reason|classifies/, file);
         }
         const replies = steps.flatMap(([s]) => s.match(/replies to request \w\./g) ?? []);
         if (!twin) assert.deepEqual(replies, [...new Set(replies)], file);
@@ -122,7 +124,7 @@ for (const [build, serve] of Object.entries({
         "Deliver Prepare from r0 to r2",
       ])
         await press(name);
-      assert.match(await text("#sentence"), /r2 receives a Prepare .* op 1 as "duplicate"/);
+      assert.match(await text("#sentence"), /r2 receives a Prepare .* already stores op 1/);
       await press("Deliver PrepareOK from r2 to r0");
       assert.deepEqual(await logOf(0), ["op 1, request a, committed"]);
       for (const name of [
@@ -451,6 +453,69 @@ for (const [build, serve] of Object.entries({
       await page.reload();
       await idle(page);
       assert.deepEqual(await texts(".role"), ["primary", "down", "backup"]);
+    });
+
+    it("returns with Back to the steps that one key has replaced", async () => {
+      await follow("steps=cluster server stepwise level=5;request;step n=58&at=59");
+      await key("Home");
+      await key("R");
+      assert.equal(await text("#count"), "1 / 1");
+      await travel(-1);
+      assert.equal(await text("#count"), "0 / 59");
+    });
+
+    it("stays in its entry of the history when it refuses a link", async () => {
+      await follow("lesson=4_repair&at=2");
+      await follow("lesson=3_commit_walk&at=1");
+      for (const hash of ["junk", "lesson=1_normal_case&at=4)"]) await follow(hash);
+      assert.match(await text("#error"), /link is damaged/);
+      await travel(-1);
+      assert.equal(await page.inputValue("#lesson"), "4_repair");
+    });
+
+    it("shows the session's lesson and defect if the server is stopped", async (t) => {
+      if (serve !== serveProgram) return t.skip("the static site needs no server");
+      await select("#lesson", "");
+      await page.evaluate(() => void (window.fetch = () => Promise.reject(new Error("stopped"))));
+      for (const [list, value] of [
+        ["#lesson", "4_repair"],
+        ["#mutant", "no_nonce"],
+      ]) {
+        await select(list, value);
+        assert.match(await text("#error"), /The server does not answer/);
+        assert.equal(await page.inputValue(list), "");
+      }
+      await page.reload();
+      await idle(page);
+    });
+
+    it("names a vote that a merge leaves out, and keeps five replicas in sight", async () => {
+      const losses = [1, 2, 3].map((r) => `lose prepare from=r0 to=r${r}`).join(";");
+      await follow(
+        `steps=cluster server stepwise replicas=5 level=5;request to=r0;${losses};` +
+          "receive prepare from=r0 to=r4;crash r0;step n=98&at=104",
+      );
+      assert.match(await text("#reason"), /^These 3 votes .* The vote of r4 had arrived too/);
+      await page.evaluate(() => scrollTo(0, 0));
+      const [last, footer] = await Promise.all(["#r4", "footer"].map((q) => page.locator(q).boundingBox()));
+      assert.ok(last.y + last.height <= footer.y + 1);
+      await select("#lesson", "");
+      await select("#size", "3");
+    });
+
+    it("gives facts in place of the replica's code words", async () => {
+      for (const [hash, words] of [
+        ["1_normal_case&at=4", /Op 1 needs 2 acknowledgements, and has 2: from r0 and r1/],
+        ["1_normal_case&at=6", /refuses it: op 1 is already committed/],
+        ["1_normal_case&at=7", /acts on its heartbeat timer/],
+        ["2_view_change&at=27", /for the log that it has chosen, which is not its own yet/],
+      ]) {
+        await follow(`lesson=${hash}`);
+        assert.match(await text("#sentence"), words);
+      }
+      assert.doesNotMatch(await text("#votes"), /nack/);
+      await follow("lesson=2b_later_view&at=40");
+      assert.ok(await stepUntil("no longer has ops 1 to 2 (a and b) in its log", 80));
     });
 
     it("keeps the keyboard's focus when the last message is dropped", async () => {

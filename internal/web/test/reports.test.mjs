@@ -90,6 +90,34 @@ describe("the trace page", { skip }, () => {
     assert.match(await text("#detail .failure"), /does not take this step/);
   });
 
+  it("says that a backup takes only a header, and draws no cross on a message in use", async () => {
+    assert.match(await visit(["check", "--bug", "stale_body"]), /11\. only the mutant takes this step/);
+    assert.match(await text("#sentence"), /^r0 takes only the header of op 1 and sends a PrepareOK/);
+    await visit(["check", "--cfg", "replay-bug-core_headers_volatile"], "#19");
+    assert.doesNotMatch((await texts("#detail li")).join("\n"), /to r2 .*lost/);
+  });
+
+  it("lists and finds the primary's own vote", async () => {
+    await visit(["check", "--bug", "core_longest_log"], "#32");
+    assert.match((await texts("#detail li")).join(), /own vote/);
+    await page.fill("#search", "own vote");
+    assert.match(await text("#found"), /[1-9]/);
+  });
+
+  it("shows the views of the group that the address names, and long step numbers whole", async () => {
+    const [header, first] = lines(),
+      many = Array.from({ length: 10_002 }, (_, i) => ({ ...first, step: i + 1, group: "0" }));
+    Object.assign(many[0], { group: "5", after: { ...first.after, view: 7 } });
+    await visit(["trace", "show", rewritten([header, ...many])], "#1");
+    assert.deepEqual(await texts("#views button"), ["view 7"]);
+    await page.setViewportSize({ width: 390, height: 800 });
+    await page.evaluate(() => (location.hash = "#10001"));
+    await page.locator("#detail h2", { hasText: "10001" }).waitFor();
+    assert.deepEqual(await texts("#views button"), [`view ${first.after.view}`]);
+    assert.ok((await page.locator(".chosen .step").evaluate((e) => e.getBBox().x)) >= 0);
+    await page.setViewportSize({ width: 1280, height: 800 });
+  });
+
   it("marks the replica that a mutant's stall holds up", async () => {
     for (const bug of ["join_is_silent", "narrow_repair"]) {
       const [, starving] = /no fair step is left and (r\d)/.exec(await visit(["check", "--bug", bug]));
@@ -128,7 +156,7 @@ describe("the trace page", { skip }, () => {
       await visit(["trace", "conform", rewritten(events)]),
       new RegExp(`explains event ${bad.step}:`),
     );
-    assert.equal(await text("#detail h2"), `${bad.step}. PrimaryCommit`);
+    assert.equal(await text("#detail h2"), `Step ${bad.step}, line ${bad.step + 1}. PrimaryCommit`);
     assert.match(await text("#detail .failure"), /commit_max want/);
     const states = "internal/judge/states/testdata/commit-without-quorum.states.jsonl";
     const [, line, why] = /jsonl:(\d+): (.*)/.exec(await visit(["trace", "conform", states]));

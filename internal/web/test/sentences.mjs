@@ -2,6 +2,7 @@
 // the sentences of each of their steps.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { impliedArrows, recordedArrows } from "../arrows.js";
 import { sentencesAt } from "../frame_facts.js";
 import { tell } from "../sentences.js";
 import { readSteps, sentencesOfStep } from "../steps.js";
@@ -22,7 +23,16 @@ function ofSession(frames) {
 
 function ofPage(data) {
   const steps = readSteps(data);
-  return steps.map((s) => plain(sentencesOfStep(data, steps, s)));
+  const lost = impliedArrows(steps, recordedArrows(data.messages, steps)).filter((m) => m.fate === "lost");
+  /** An arrow that ends in a cross makes a claim too. */
+  const claimOf = ({ from, to, text }) => ({
+    text: `${text} to r${to} is lost`,
+    facts: [{ kind: "lostArrow", replica: from, peer: to, word: text.split(" ")[0] }],
+  });
+  return steps.map((s) => [
+    ...plain(sentencesOfStep(data, steps, s)),
+    ...lost.filter((m) => m.sent === s.number).map(claimOf),
+  ]);
 }
 
 const runs = JSON.parse(readFileSync(0, "utf8"));

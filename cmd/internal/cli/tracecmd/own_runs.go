@@ -37,6 +37,8 @@ type cause struct {
 	Checks []string `json:"checks"`
 
 	shortest judged
+	// paths has the file or folder of each run.
+	paths []string
 }
 
 // allRuns is what several runs show together.
@@ -92,6 +94,7 @@ func (a *allRuns) add(run judged) {
 	}
 	c := a.causes[i]
 	c.Runs, c.Checks = c.Runs+1, append(c.Checks, run.check.Name)
+	c.paths = append(c.paths, run.path)
 	if old := c.shortest.result; old == nil || cmp.Or(len(run.result.Explained)-len(old.Explained),
 		run.result.Steps-old.Steps) < 0 {
 		c.shortest, c.Shortest = run, run.path
@@ -185,7 +188,12 @@ func (a *allRuns) addToPage(page *explain.Page, drawn judged) {
 		if c.Status == runner.Failed {
 			failed += c.Runs
 		}
-		lines := []string{"The shortest run is " + c.Shortest + ".", c.shortest.check.Reason}
+		lines := []string{"The shortest run is " + c.Shortest + "."}
+		others := slices.DeleteFunc(slices.Clone(c.paths), func(p string) bool { return p == c.Shortest })
+		if len(others) > 0 {
+			lines = append(lines, "The same cause is in "+strings.Join(others, ", ")+".")
+		}
+		lines = append(lines, c.shortest.check.Reason)
 		page.Others = append(page.Others, explain.Other{
 			Title: fmt.Sprintf("Cause %d, in %s: %s", i+1, counted(c.Runs, "run"), c.text()),
 			Text:  strings.Join(append(lines, c.shortest.result.Details...), "\n"),

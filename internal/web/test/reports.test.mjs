@@ -206,7 +206,7 @@ describe("the trace page", { skip }, () => {
     await visit(["trace", "show", run]);
     const events = lines().slice(1),
       first = events.find((e) => e.after.status === "view_change");
-    assert.equal(await text("#detail h2"), `${first.step}. ${first.action}`);
+    assert.equal(await text("#detail h2"), `Step ${first.step}, line ${first.step + 1}. ${first.action}`);
     assert.equal(await count(".event.stutter"), 0);
     await page.check("#finer");
     assert.ok((await count(".event.stutter")) > 0);
@@ -352,7 +352,7 @@ describe("the trace page", { skip }, () => {
       after: { ...long[0].after, op_head: 2 ** 63, head_checksum: HOSTILE },
     };
     await visit(["trace", "show", rewritten([{ ...header, source: HOSTILE }, ...long])], "#10000");
-    assert.equal(await text("#detail h2"), `10000. ${HOSTILE}`);
+    assert.equal(await text("#detail h2"), `Step 10000, line 10001. ${HOSTILE}`);
     assert.equal(await count("img, #injected"), 0);
     await page.selectOption("#group", "0");
     const drawn = await count(".event");

@@ -1,7 +1,7 @@
 --------------------------------- MODULE Core ---------------------------------
 (* The production core as the server runs it, with all its features: early              *)
 (* prepares, checkpoints and state transfer, reads, corrupt and untrusted logs, lost    *)
-(* disks, both policies, learners and epochs. VSR, Merge, Transfer, Reads and           *)
+(* disks, both policies, learners and epochs. VSR, Merge, Reads and                     *)
 (* Membership each detail one of these and leave out the others.                        *)
 (*                                                                                      *)
 (* Its actions have the grain of the core's events, so each event of a recorded run is  *)

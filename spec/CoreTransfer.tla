@@ -1,6 +1,6 @@
 ----------------------------- MODULE CoreTransfer -----------------------------
 (* Checkpoints and state transfer in Core. A checkpoint is named by the last entry that *)
-(* it covers. Transfer has the chunks and the order of the writes.                      *)
+(* it covers. Disk has the order of the writes. No module has the chunks.               *)
 EXTENDS CoreState
 
 \* R, whose checkpoint becomes e, takes the step.

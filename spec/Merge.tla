@@ -104,7 +104,7 @@ Counted(i, v, w) ==
 (* Normal operation. *)
 
 \* ClientRequest(p): the primary prepares, stores and acknowledges the next op.
-\* VRR 4.1, step 2.  Go: internal/models/merge ClientRequest.
+\* VRR 4.1, step 2.
 ClientRequest(p) ==
   /\ IsPrimary(p) /\ count.request < MaxRequest /\ Len(headers[p]) < MaxOp
   /\ count' = [count EXCEPT !.request = @ + 1]
@@ -116,7 +116,7 @@ ClientRequest(p) ==
                  committed>>
 
 \* ReceivePrepare(r): a backup stores and acknowledges the next op; not above one
-\* whose body it has yet to get.  VRR 4.1, step 4.  Go: internal/models/merge ReceivePrepare.
+\* whose body it has yet to get.  VRR 4.1, step 4.
 ReceivePrepare(r) ==
   /\ IsBackup(r)
   /\ LET v == view[r]
@@ -129,7 +129,7 @@ ReceivePrepare(r) ==
   /\ UNCHANGED <<roleVars, adopted, commit, merged, viewVars, committed, count>>
 
 \* PrimaryCommit(p): a replication quorum has acknowledged the next op, in this view.
-\* VRR 4.1, step 5.  Go: internal/models/merge PrimaryCommit.
+\* VRR 4.1, step 5.
 PrimaryCommit(p) ==
   /\ IsPrimary(p) /\ commit[p] < Len(headers[p])
   /\ LET i == commit[p] + 1
@@ -140,7 +140,6 @@ PrimaryCommit(p) ==
   /\ UNCHANGED <<roleVars, logVars, merged, viewVars, prepare_oks, count>>
 
 \* ReceiveCommit(r): a backup learns the commit number.  VRR 4.1, step 7.
-\* Go: internal/models/merge ReceiveCommit.
 ReceiveCommit(r) ==
   /\ IsBackup(r)
   /\ LET p == Primary(view[r])
@@ -150,7 +149,7 @@ ReceiveCommit(r) ==
   /\ UNCHANGED <<roleVars, logVars, merged, viewVars, prepare_oks, committed, count>>
 
 \* RepairPrepare(r, i): the lowest body that r lacks comes from any replica, and r
-\* acknowledges it.  R9.  Go: internal/models/merge RepairPrepare.
+\* acknowledges it.  R9.
 RepairPrepare(r, i) ==
   /\ status[r] = "normal" /\ i <= Len(headers[r])
   /\ bodies[r][i] # "stored" /\ \A j \in 1..i-1 : bodies[r][j] = "stored"
@@ -177,7 +176,6 @@ VoteOf(r) ==
 \* A wiped replica has no log to vote with (R16).  Nobody votes before a quorum has left
 \* (StartViewChange: VRR 4.2, step 1), so a vote tells that one has.  What a wiped replica
 \* may adopt rests on that; all else holds without it too (Together = FALSE).
-\* Go: internal/models/merge SendDoViewChange.
 SendDoViewChange(S, v) ==
   /\ \A r \in S : view[r] < v /\ (status[r] # "wiped" \/ Bug("wiped_votes"))
   /\ LET alone == ~Together \/ Bug("vote_before_quorum")
@@ -195,7 +193,6 @@ SendDoViewChange(S, v) ==
 \* an untrusted log only the votes of all replicas decide, so no view could start without
 \* it.  A quorum of the others must have left for v.  Otherwise r could still adopt an
 \* earlier view, and acknowledge ops there that its vote hides.  R16.
-\* Go: internal/models/merge Abstain.
 Abstains == Abstention /\ ~Bug("wiped_stays_silent")
 Abstain(r, v) ==
   /\ Abstains /\ status[r] = "wiped" /\ v > 0 /\ Primary(v) # r
@@ -224,7 +221,6 @@ HeldOf(p, log) ==
 \* MergeVotes(p, S): the new primary has the votes of S, its own among them, and waits to repair the
 \* log that they decide.  A further vote, or a body lost, may change that: the merge is done again,
 \* and what was fetched meanwhile counts as proved.  VRR 4.2, step 3; R12.
-\* Go: internal/models/merge MergeVotes.
 Merge(p, D) ==
   LET log  == Canonical(D)
       kept == SubSeq(log, 1, KeptOps(D, log, HeldOf(p, log)))
@@ -256,7 +252,6 @@ Fetched(p, log, i) ==
 \* displaces that of the own entry: it may have been acknowledged, but a higher log view
 \* has another entry, so no commit counts that and "hollow" is no lie; of an untrusted
 \* log nothing is said that it would have to be trusted for.  R12, R13.
-\* Go: internal/models/merge RepairMerged.
 RepairMerged(p, i) ==
   /\ status[p] = "view_change" /\ Parked(p) /\ i <= Len(merged[p][1].log)
   /\ MergedBody(p, i) \notin {"stored", "other"}
@@ -275,7 +270,7 @@ RepairMerged(p, i) ==
                  count>>
 
 \* BecomePrimary(p): it holds every body of the merged log, still, and starts the view
-\* with it.  VRR 4.2, step 4; R13.  Go: internal/models/merge BecomePrimary.
+\* with it.  VRR 4.2, step 4; R13.
 BecomePrimary(p) ==
   /\ status[p] = "view_change" /\ Parked(p) /\ Primary(view[p]) = p
   /\ LET log  == merged[p][1].log
@@ -312,7 +307,6 @@ BecomePrimary(p) ==
 \* lies below only that it is committed, and forgets what it knew to be missing there.
 \* A later log may begin lower.  What is known to be committed and has no body is then in
 \* doubt: it may have been acknowledged, and the base cut off the doubt (R12, R15).
-\* Go: internal/models/merge ReceiveStartView.
 BasesOf(v, n) ==
   {0} \cup { i \in 1..n : /\ Bases
                          /\ \E c \in committed :
@@ -366,7 +360,7 @@ Spared(r, i, v) ==
   /\ \A s \in Replicas \ {r} : ~Holds(s, i, v)
 
 \* Rot(r, i): a stored body becomes unreadable, and r knows.  It may be one that was
-\* fetched for a merge.  R12, R14.  Go: internal/models/merge Rot.
+\* fetched for a merge.  R12, R14.
 Rot(r, i) ==
   /\ count.rot < MaxRot /\ count' = [count EXCEPT !.rot = @ + 1]
   /\ \/ /\ i <= Len(headers[r]) /\ bodies[r][i] = "stored"
@@ -389,7 +383,7 @@ Boot(r) ==
 \* Restart(r): the process is killed and finds everything that it had written: its log
 \* stays trusted if it was.  One mutant takes a rotten last record for a torn tail; the
 \* other ends the log below any, and its doubt does not help when all logs are short.
-\* VRR 4.3; R14, R15.  Go: internal/models/merge Restart.
+\* VRR 4.3; R14, R15.
 Restart(r) ==
   /\ count.restart < MaxRestart /\ status[r] # "wiped"
   /\ count' = [count EXCEPT !.restart = @ + 1]
@@ -408,7 +402,6 @@ Restart(r) ==
 \* above the adopted head with them; what is missing may have been there.  That holds of
 \* a hollow op too: the disk shows a header without a body, as it does of one that came,
 \* was acknowledged and is lost.  R15.
-\* Go: internal/models/merge PowerLoss.
 PowerLoss(r, c) ==
   /\ count.power < MaxPower /\ status[r] # "wiped" /\ c <= Len(headers[r])
   /\ LET n    == Max({c, adopted[r]})
@@ -430,7 +423,7 @@ PowerLoss(r, c) ==
 \* record has the header; if c = 0 without its state records, and so without its log view.
 \* The prepares that it finds above are detached.  SpareCopy leaves somebody the log view
 \* of each commit too.  (A real boot may find the state record of an older view, and
-\* its log; here it finds none.)  R2, R14, R15.  Go: internal/models/merge LoseRecord.
+\* its log; here it finds none.)  R2, R14, R15.
 LoseRecord(r, c) ==
   /\ Gaps /\ count.rot < MaxRot /\ count' = [count EXCEPT !.rot = @ + 1]
   /\ IF c = 0
@@ -448,7 +441,6 @@ LoseRecord(r, c) ==
   /\ Boot(r) /\ UNCHANGED headers
 
 \* Wipe(r): the disk is lost, and with it all that r ever promised.  R16.
-\* Go: internal/models/merge Wipe.
 Wipe(r) ==
   /\ count.wipe < MaxWipe /\ count' = [count EXCEPT !.wipe = @ + 1]
   /\ \A i \in 1..Len(headers[r]) :

@@ -37,7 +37,7 @@ const (
 	ActionRecover     = "Recover"
 )
 
-// Events of checkpoints and their transfer, named as in spec/Transfer.tla. VSR.tla has no
+// Events of checkpoints and their transfer. VSR.tla has no
 // checkpoints, so a trace marks these events as stutters: events that are not actions of that
 // specification. TakeCheckpoint, StartTransfer, ResumeTransfer, AbandonTransfer and Install
 // identify the checkpoint by args.op and args.checksum. Of these five, only Install changes the

@@ -71,7 +71,7 @@
 //	                         the log that the event was imported from
 //	at              integer  optional: nanoseconds since 1970, by the recorder's clock
 //
-// If the header has checkpoints, these stutters describe them, with the names of spec/Transfer.tla:
+// If the header has checkpoints, these stutters describe them:
 // TakeCheckpoint, StartTransfer, ResumeTransfer, AbandonTransfer, Install, RaiseHead and
 // RepairHeader. In the first five, op and checksum identify the checkpoint. Install raises
 // commit_min to the checkpoint's op, and all ops up to it then count as stored. RaiseHead has the

@@ -75,7 +75,7 @@ func TestACheckpointReleasesTheLogOnceItsStateRecordIsStored(t *testing.T) {
 }
 
 // A primary that does not know an op as committed, and a backup that has released it: the
-// backup says so, it cannot acknowledge (R11; mutant acks_carry_no_commit of Transfer.tla).
+// backup says so, it cannot acknowledge (R11).
 func TestABackupThatReleasedAnOpTellsThePrimaryThatItIsCommitted(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(3)

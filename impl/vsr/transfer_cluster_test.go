@@ -284,7 +284,7 @@ func TestARottenCheckpointIsNotInstalled(t *testing.T) {
 
 // An elect needs what the others have released: it makes the merged log durable first, so that
 // the checkpoint is in the chain of the log that its log view speaks for, and starts its view
-// afterwards (R13; mutant elect_never_transfers of Transfer.tla).
+// afterwards (R13).
 func TestANewPrimaryTransfersBeforeItStarts(t *testing.T) {
 	t.Parallel()
 	s := away(t, sim.Checkpoints{})

@@ -45,8 +45,7 @@ func fetchWhole(r *Replica, target wire.PrepareID) Output {
 func questions(out Output) []*wire.RequestCheckpoint { return sentIn[*wire.RequestCheckpoint](out) }
 
 // A target lies in the verified chain, above commit min and at or below the known commit max: a
-// sender's word is neither (R21; mutants loose and serve_checkpoint_ahead_of_commit of
-// Transfer.tla).
+// sender's word is neither (R21).
 func TestOnlyACheckpointInTheChainAndKnownAsCommittedIsFetched(t *testing.T) {
 	t.Parallel()
 	ids := idsOf(chainOf(6)) // These are the ops of behind.
@@ -111,7 +110,7 @@ func TestACheckpointSupersedesADeclinedOp(t *testing.T) {
 
 // An offer beyond the head says that no prepare of the next op will come: the backup asks its
 // primary for the log as it is now, and a StartView of its own view raises its head, never lowers
-// it (R7; mutants startview_never_raises_head and startview_lowers_head of Transfer.tla).
+// it (R7).
 func TestABackupWhoseNextOpIsReleasedRaisesItsHead(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(6)
@@ -198,8 +197,7 @@ func TestARefusedInstallOwesItsAcknowledgements(t *testing.T) {
 }
 
 // A replica votes while it transfers, with its durable log and log view. A view change drops a
-// fetch; an install goes on, and ends in the new view (R21; mutants view_change_keeps_transfer
-// and view_change_drops_install of Transfer.tla).
+// fetch; an install goes on, and ends in the new view (R21).
 func TestAVoteDoesNotWaitForATransfer(t *testing.T) {
 	t.Parallel()
 	for name, installing := range map[string]bool{"fetching": false, "installing": true} {

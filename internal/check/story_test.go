@@ -150,7 +150,7 @@ func TestCounterexampleAsTLA(t *testing.T) {
 	longtest.Skip(t)
 	t.Parallel()
 	for _, name := range []string{
-		"bug-start_hollow", "journal-bug-adopt_torn", "sessions-bug-birth_ignored",
+		"bug-start_hollow", "sessions-bug-birth_ignored",
 		"partition-bug-adopt_torn", "live-bug-same_view_sv", "bug-merge_resurrects",
 	} {
 		t.Run("the counterexample of "+name+" is a module", func(t *testing.T) {

@@ -22,8 +22,8 @@ func TestWalksOfEachModuleReachItsGoals(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
 	for _, tc := range []struct{ cfg, goal string }{
-		{"merge-graph-fetch", "ParkedWithoutABody"},
-		{"merge-graph-fetch", "CarriedOver"},
+		{"sessions-evict", "SessionEvicted"},
+		{"sessions-evict", "BornAgain"},
 	} {
 		cfg := lookup(t, tc.cfg)
 		way, err := Towards(t.Context(), cfg, tc.goal, 1, 300, seeded)
@@ -58,7 +58,7 @@ func TestEachModuleWithGoalsNamesThem(t *testing.T) {
 			modules[cfg.Module] = max(modules[cfg.Module], len(names))
 		}
 	}
-	for _, module := range []string{"VSR", "Journal", "Sessions", "Merge", "Reads"} {
+	for _, module := range []string{"VSR", "Sessions", "Reads"} {
 		assert.Positive(t, modules[module], module)
 	}
 }

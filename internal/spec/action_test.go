@@ -25,11 +25,11 @@ func TestActionComments(t *testing.T) {
 
 	t.Run("an action without parameters has none", func(t *testing.T) {
 		t.Parallel()
-		comments, err := ActionComments("Journal")
+		comments, err := ActionComments("Host")
 		require.NoError(t, err)
 		assert.Equal(t, ActionComment{
-			Name: "WriteBatch", Sentence: "the queue becomes a batch in the page cache",
-		}, comments["WriteBatch"])
+			Name: "Damage", Sentence: "a batch of the shared WAL is corrupted before the group exists",
+		}, comments["Damage"])
 	})
 
 	t.Run("an unknown module is an error", func(t *testing.T) {

@@ -214,9 +214,9 @@ func TestManifestKeepsItsBounds(t *testing.T) {
 		}
 	}
 	for module, want := range map[string]int{
-		"VSR": 14, "PartitionLog": 10, "Journal": 31, "JournalGroups": 12, "Sessions": 32,
-		"Merge":    36,
-		"Transfer": 26, "Reads": 16, "Retention": 16, "ConsumerGroups": 16,
+		"VSR": 14, "PartitionLog": 10, "Sessions": 32,
+		"Merge": 36,
+		"Reads": 16, "Retention": 16, "ConsumerGroups": 16,
 		"LogSpace": 15, "Planes": 9, "Paper": 9,
 	} {
 		mutants, err := Mutants(module)

@@ -19,8 +19,6 @@ var fullCosts = map[string]float64{
 	"controls/field": 3, "controls/argument": 3, "controls/drop": 4, "controls/swap": 4,
 	"controls/checkpoint": 4, "controls/defects": 8, "sim/swarm": 7, "sim/nodes": 370,
 	"lin/porcupine": 4, "lin/generated": 8, "lin/long": 4,
-	"storage/edges": 14, "storage/walks": 4, "storage/checkpoints": 5, "storage/groups": 5,
-	"storage/recorded": 14, "storage/recorded-groups": 9,
 }
 
 // mutantStates lists the mutant cfgs that search many more states than statesOf would guess.

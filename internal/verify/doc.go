@@ -46,7 +46,7 @@
 //   - linearizability: the checker gives the known verdict on generated histories and on
 //     Porcupine's.
 //   - storage faults: acknowledged data survives a fault or a crash at sampled storage operations.
-//   - storage model: the WAL and the superblock follow their model; a WAL batch costs one sync.
+//   - storage costs: a WAL batch costs one sync.
 //   - partition log model: real WALs follow the PartitionLog model through crashes.
 //   - client table model: the client table follows the Sessions model.
 //   - TLC models: TLC finds the manifest's results for the clean cfgs.

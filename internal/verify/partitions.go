@@ -6,10 +6,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
-// Keys of Check.Figures of the partitions' job.
+// Keys of Check.Figures of the jobs that follow walks.
 const (
-	FigureReads = "reads"
-	FigureTorn  = "torn"
+	FigureWalks      = "walks"
+	FigureSteps      = "steps"
+	FigureRecoveries = "recoveries"
+	FigureReads      = "reads"
+	FigureTorn       = "torn"
 )
 
 // Partitions is the job that drives write-ahead logs along random walks of the model of

@@ -4,7 +4,7 @@ package vsr
 // traces of replicas that take and transfer checkpoints (R17, R21). This spec has no checkpoints:
 // it treats an op that a replica has discarded after a checkpoint as stored and executed. Each With
 // method makes a change that is not a step of the spec. The caller must ensure any condition that
-// the method's comment states. Transfer.tla has those steps, and shows that they are safe.
+// the method's comment states. Core.tla has those steps, and its proof shows that they are safe.
 
 // WithVotesFrom returns the state in which the voters' votes for view v have their commit number
 // raised to op, although the voters have not executed that far. In the spec, a vote's commit number

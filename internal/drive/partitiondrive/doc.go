@@ -9,7 +9,7 @@
 //   - AppendPrepare and Replicate change only memory.
 //   - WriteLog is one Append of one prepare, and PublishFrontier is Sync.
 //   - Kill ends the process. PowerLoss keeps the unsynced batches that the model keeps. Of a torn
-//     batch it keeps only the middle, so neither index verifies; internal/drive/journaldrive covers
+//     batch it keeps only the middle, so neither index verifies; the tests of package wal cover
 //     the other case.
 //   - Restart opens the logs.
 //   - ElectPrimary, and a restart under a primary, adopt a log: they store the missing bodies,

@@ -1,6 +1,9 @@
 package merge
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
@@ -20,23 +23,26 @@ func (p Policy) String() string {
 	return scaffold.Names[Policy]{Persisted: "persisted", Replicated: "replicated"}.Of(p)
 }
 
+// ParsePolicy reads what [Policy.String] writes.
+func ParsePolicy(text string) (Policy, error) {
+	for _, p := range []Policy{Persisted, Replicated} {
+		if p.String() == text {
+			return p, nil
+		}
+	}
+	return 0, fmt.Errorf("policy %q: expected %q or %q", text, Persisted, Replicated)
+}
+
 // Rules are the rules of a merge in one group: MergeVote.tla.
 type Rules struct {
 	Replicas int
 	Quorums  Quorums
 	Policy   Policy
-
-	bug switches
-	// abstention is MergeVote!Abstention.
-	abstention bool
 }
 
 // NewRules returns the rules for a group of that many replicas, from 1.
-func NewRules(replicas int, policy Policy, bugs ...Bug) Rules {
-	return Rules{
-		Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy,
-		bug: scaffold.Switches[switches](bugs),
-	}
+func NewRules(replicas int, policy Policy) Rules {
+	return Rules{Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy}
 }
 
 // Fate is what becomes of an op of the canonical log.
@@ -66,29 +72,16 @@ type Evidence struct {
 	// Votes counts the votes, Proofs, Nacks and Rotten those that prove the body, nack
 	// the op, or know that they lost the body.
 	Votes, Proofs, Nacks, Rotten int
-
-	// blank reports that a voter has abstained.
-	blank bool
 }
 
 // Fate decides one op. R12; MergeVote!Fate.
 func (r Rules) Fate(e Evidence) Fate {
-	enough := r.Quorums.Nack
-	if r.bug.NackQuorumMinusOne {
-		enough--
-	}
 	switch {
-	case e.Committed && !r.bug.DropBelowCommit:
+	case e.Committed, e.Proofs > 0, e.Held:
 		return Keep
-	case e.Proofs > 0 || e.Held && !r.bug.RedoForgetsFetched:
-		return Keep
-	case e.Nacks >= enough:
+	case e.Nacks >= r.Quorums.Nack:
 		return Drop
 	case e.Votes == r.Replicas && r.lastResort(e.Rotten):
-		return Drop
-	case e.Votes == r.Replicas && r.droppedForAbstainer(e):
-		return Drop
-	case r.bug.DropWithoutNacks:
 		return Drop
 	}
 	return Open
@@ -97,8 +90,7 @@ func (r Rules) Fate(e Evidence) Fate {
 // lastResort reports whether an op that nobody can prove may be dropped once all have
 // voted: MergeVote!LastResort.
 func (r Rules) lastResort(rotten int) bool {
-	allowed := r.Policy == Replicated && !r.bug.NoLastResort || r.bug.LastResortWhenPersisted
-	return allowed && (rotten < r.Quorums.Replication || r.bug.LastResortIgnoresFaulty)
+	return r.Policy == Replicated && rotten < r.Quorums.Replication
 }
 
 // Outcome is what a set of votes comes to.
@@ -189,23 +181,16 @@ func (r Rules) Decide(votes []Vote, held func(op, view uint8) bool) Decision {
 // HasQuorum reports whether the votes decide anything: a view change quorum of trusted
 // ones, or those of all replicas. MergeVote!HasQuorum.
 func (r Rules) HasQuorum(votes []Vote) bool {
-	trusted := scaffold.Count(len(votes), func(i int) bool {
-		return votes[i].Trusted || r.bug.UntrustedCounts
-	})
+	trusted := scaffold.Count(len(votes), func(i int) bool { return votes[i].Trusted })
 	return trusted >= r.Quorums.ViewChange || len(votes) == r.Replicas
 }
 
 // gather counts what the votes say about one entry.
 func (r Rules) gather(votes []Vote, op, view uint8) Evidence {
 	e := Evidence{Votes: len(votes)}
-	top := uint8(0)
-	for i := range votes {
-		top = max(top, votes[i].LogView)
-		e.blank = e.blank || votes[i].blank()
-	}
 	for i := range votes {
 		says := r.WhatVoteSays(&votes[i], op, view)
-		if says.Proves && (votes[i].LogView == top || !r.bug.PresentTopOnly) {
+		if says.Proves {
 			e.Proofs++
 		}
 		if says.Nacks {
@@ -221,32 +206,43 @@ func (r Rules) gather(votes []Vote, op, view uint8) Evidence {
 // canonical returns the longest log of the highest log view, without what is known of
 // its bodies: MergeVote!Canonical.
 func (r Rules) canonical(votes []Vote) Log {
-	trustedOnly := false
-	if r.bug.CanonicalOfTrustedOnly {
-		for i := range votes {
-			trustedOnly = trustedOnly || votes[i].Trusted
-		}
-	}
-	var best, long *Vote
+	best := &votes[0]
 	for i := range votes {
 		v := &votes[i]
-		if (v.Trusted || !trustedOnly) && (best == nil || v.LogView > best.LogView ||
-			v.LogView == best.LogView && v.Log.head() > best.Log.head()) {
+		if v.LogView > best.LogView || v.LogView == best.LogView && v.Log.head() > best.Log.head() {
 			best = v
-		}
-		if long == nil || v.Log.Length > long.Log.Length ||
-			v.Log.Length == long.Log.Length && v.LogView < long.LogView {
-			long = v
 		}
 	}
 	log := r.continued(votes, best)
-	if r.bug.LongestIgnoresLogView {
-		log = long.Log
-	}
-	if r.bug.KeepSuperseded && long.Log.Length > log.Length {
-		copy(log.Headers[log.Length:], long.Log.Headers[log.Length:])
-		log.Length = long.Log.Length
-	}
 	log.Bodies = [OpMax]Body{}
+	return log
+}
+
+// continued is the log of a vote, and what goes on with it: MergeVote!Continued.
+func (r Rules) continued(votes []Vote, top *Vote) Log {
+	log := top.Log
+	log.cut(log.head())
+	for i := range votes {
+		v := &votes[i]
+		ahead := v.Commit > log.Length && v.Commit <= v.Log.Length &&
+			(log.Length == 0 || v.Log.has(log.Length, log.Headers[log.Length-1]))
+		if ahead && !v.Trusted && v.LogView < top.LogView {
+			log = v.Log
+			log.cut(v.Commit)
+		}
+	}
+	for {
+		var next []uint8
+		for i := range votes {
+			l, at := &votes[i].Log, log.Length
+			if at < l.Length && l.Bodies[at] == Detached && l.Headers[at] == top.LogView {
+				next = append(next, l.Headers[at])
+			}
+		}
+		if next == nil {
+			break
+		}
+		log.add(slices.Min(next), Detached)
+	}
 	return log
 }

@@ -2,6 +2,13 @@ package merge
 
 import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
+const (
+	// ReplicasMax is the largest group.
+	ReplicasMax = 5
+	// OpMax is the longest log.
+	OpMax = 3
+)
+
 // Body is what a replica knows of the body of an op of its log.
 type Body uint8
 
@@ -16,8 +23,6 @@ const (
 	Doubtful
 	// Faulty: the replica held it and knows that it has lost it.
 	Faulty
-	// Other: the body of another entry stands there. A mutant only.
-	Other
 	// Below: the log begins above the op, so it was committed. The header is a ghost.
 	Below
 	// Gone: the record is lost, and the log ends below it. The header is a ghost.
@@ -32,7 +37,7 @@ func (b Body) there() bool { return b == Stored || b == Detached }
 // String is the knowledge as the module writes it.
 func (b Body) String() string {
 	return scaffold.Names[Body]{
-		Stored: "stored", Hollow: "hollow", Doubtful: "doubtful", Faulty: "faulty", Other: "other",
+		Stored: "stored", Hollow: "hollow", Doubtful: "doubtful", Faulty: "faulty",
 		Below: "below", Gone: "gone", Detached: "detached",
 	}.Of(b)
 }
@@ -51,11 +56,6 @@ func (l *Log) has(op, view uint8) bool {
 	return op <= l.Length && l.Headers[op-1] == view && l.Bodies[op-1] != Gone
 }
 
-// holds reports whether the log has the entry with its body: Merge!Holds.
-func (l *Log) holds(op, view uint8) bool {
-	return l.has(op, view) && l.Bodies[op-1].there()
-}
-
 // head is the op below the first that is gone or detached: MergeVote!HeadOf.
 func (l *Log) head() uint8 {
 	op := l.Length
@@ -63,16 +63,6 @@ func (l *Log) head() uint8 {
 		op--
 	}
 	return op
-}
-
-// base is the highest op that the log begins above: Merge!Base.
-func (l *Log) base() uint8 {
-	for op := l.Length; op > 0; op-- {
-		if l.Bodies[op-1] == Below {
-			return op
-		}
-	}
-	return 0
 }
 
 // cut shortens the log to that length, if it is longer.
@@ -117,11 +107,8 @@ func (r Rules) WhatVoteSays(vote *Vote, op, view uint8) Saying {
 	if op <= vote.Log.Length {
 		body = vote.Log.Bodies[op-1]
 	}
-	s.Proves = (body.there() || body == Other) && (same || r.bug.PresentByOp)
+	s.Proves = same && body.there()
 	s.KnowsLoss = same && body == Faulty
-	if vote.Trusted || r.bug.UntrustedNacks {
-		s.Nacks = !same || body == Hollow && !r.bug.AdoptedNeverNacks ||
-			body == Doubtful && r.bug.NackInDoubt || body == Faulty && r.bug.NackFaulty
-	}
+	s.Nacks = vote.Trusted && (!same || body == Hollow)
 	return s
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// R17, NoStall of JournalGroups: an op that does not commit, for as long as its acknowledgements
+// R17: an op that does not commit, for as long as its acknowledgements
 // are lost, and view change after view change, each with a state record. What the op's file has
 // is moved; when the links heal, the op commits, and the log has room. Without moving it would be
 // full for good.

@@ -114,6 +114,21 @@ func TestEachReason(t *testing.T) {
 	}
 }
 
+// Otherwise a later boot could take an orphaned batch for the continuation of a longer log (R14).
+func TestABootErasesWhatLiesBehindItsCut(t *testing.T) {
+	t.Parallel()
+	disk, l := fresh(t)
+	for op := wire.Op(1); op <= 4; op++ {
+		mustAppend(t, l, prepare(1, op, 100))
+	}
+	disk.Kill()
+	ruin(t, disk, 3)
+	orphan := func() []byte { return readFirstFile(t, disk)[4*batchBytes:][:batchBytes] }
+	require.NotEqual(t, make([]byte, batchBytes), orphan())
+	open(t, disk, 2)
+	assert.Equal(t, make([]byte, batchBytes), orphan())
+}
+
 // copyBatch copies a batch to another place of the file.
 func copyBatch(t *testing.T, disk *memdisk.Disk, from, to int64) {
 	overwrite(t, disk, firstFile, to*batchBytes, readFirstFile(t, disk)[from*batchBytes:][:batchBytes])

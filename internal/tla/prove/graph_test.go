@@ -59,8 +59,6 @@ func (in *cfgInterpreter) graph() spec.GoldenGraph {
 // with a plus sign is a variant of a cfg, for actions that no small cfg takes.
 var changedCfgs = map[string]map[string]any{
 	"core-graph-transfer+seals": {"Seals": true, "MaxView": 1, "MaxRequest": 0},
-	"merge-abstain-graph":       {"MaxPower": 0, "Bases": true},
-	"merge-graph-n2-rot":        {"MaxRot": 1, "MaxRestart": 1},
 }
 
 // compareGraph returns TLC's graph of a cfg, and that of a proof's translation.
@@ -108,10 +106,6 @@ func TestTheTranslationHasTheStateGraphsOfTLC(t *testing.T) {
 		"Paper": {cfgs: []string{
 			"paper-graph-batch", "paper-graph-nonce", "paper-graph-recovery", "paper-graph-views",
 		}},
-		"Merge": {
-			cfgs:     []string{"merge-graph-n2-torn", "merge-graph-n2-rot", "merge-abstain-graph"},
-			disabled: []string{"LoseRecord"},
-		},
 		"Membership": {cfgs: []string{
 			"membership-graph-small", "membership-graph-move", "membership-graph-pair",
 			"membership-graph-retarget",
@@ -145,4 +139,30 @@ func TestAMissingOrExtraStepChangesTheGraph(t *testing.T) {
 		want, got := compareGraph(t, parseFiles(t, files, "PaperProof"), "paper-graph-batch")
 		assert.NotEqual(t, want.Digest, got.Digest, other)
 	}
+}
+
+// Merge has no Go model, which would give the labels of TLC's edges. So only the states are
+// counted.
+func TestTheTranslationOfMergeHasAsManyStatesAsTLCFinds(t *testing.T) {
+	longtest.Skip(t)
+	t.Parallel()
+	m, taken := proofOf(t, "Merge"), []string{"LoseRecord"}
+	for name, changes := range map[string]map[string]any{
+		"merge-graph-n2-torn": nil,
+		"merge-graph-n2-rot":  {"MaxRot": 1, "MaxRestart": 1},
+		"merge-abstain-graph": {"MaxPower": 0, "Bases": true},
+	} {
+		cfg, err := spec.Lookup(name)
+		require.NoError(t, err)
+		for constant, value := range changes {
+			cfg.Config.Constants, err = cfg.Config.Constants.With(constant, value)
+			require.NoError(t, err)
+		}
+		got := interpret(t, m, cfg).graph()
+		outcome, err := check.TLC(t.Context(), findTools(t), cfg, check.Options{Workers: 1})
+		require.NoError(t, err)
+		assert.InDelta(t, got.States, outcome.Figures[check.FigureDistinct], 0, name)
+		taken = slices.AppendSeq(taken, maps.Keys(got.PerAction))
+	}
+	assert.Subset(t, taken, newSystem(m, nil).actions, "an action has no edge")
 }

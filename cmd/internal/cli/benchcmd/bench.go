@@ -35,7 +35,7 @@ func (t *tool) benchCheck() *cobra.Command {
 distinct states per CPU second. TLC's time includes the start of Java. The command fails
 if the engines disagree with the manifest, or if Go is less than ten times as fast as TLC.`,
 			"viewstamp bench check",
-			"viewstamp bench check --cfg ci-210 --cfg journal"),
+			"viewstamp bench check --cfg ci-210 --cfg sessions"),
 		Args: cli.None,
 	}
 	cfgs := command.Flags().StringArray("cfg", benchCfgs, "cfg of spec/manifest.json; may be repeated")

@@ -12,11 +12,17 @@ import (
 
 func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
 	t.Parallel()
-	stdout, stderr := program.Exits(t, cli.StatusPassed, "check --bug adopt_torn")
-	require.Contains(t, stdout, "Mutant adopt_torn of PartitionLog: ")
-	require.Contains(t, stdout, "Mutant adopt_torn of Journal: ")
+	const mutant = "generation_not_in_checkpoint"
+	stdout, _ := program.Exits(t, cli.StatusPassed, "check --bug "+mutant)
+	require.Contains(t, stdout, "Mutant "+mutant+" of ConsumerGroups: ")
+	require.Contains(t, stdout, "Mutant "+mutant+" of Retention: ")
 	require.Contains(t, stdout, "2 of 2 checks passed")
-	require.Equal(t, "viewstamp: showing cfg partition-bug-adopt_torn, journal-bug-adopt_torn; "+
+}
+
+func TestAStoryNamesTheOtherCfgsOfItsMutantAndHidesWhatNeverChanges(t *testing.T) {
+	t.Parallel()
+	stdout, stderr := program.Exits(t, cli.StatusPassed, "check --bug adopt_torn")
+	require.Equal(t, "viewstamp: showing cfg partition-bug-adopt_torn; "+
 		"use --cfg to see this mutant in partition-bug-adopt_torn-synced\n", stderr)
 	require.NotContains(t, stdout, "acknowledged = {}")
 	_, stdout, _ = program.Do(t, "check", "--bug", "adopt_torn", "--full")

@@ -58,7 +58,7 @@ one. They also offer inputs that the spec forbids. --cfg and --cover are then op
 			"viewstamp trace gen --cfg ci-111 --cover walks --count 500 --seed 7 --out walks",
 			"viewstamp trace gen --cfg ci-111 --cover goals --out goals",
 			"viewstamp trace gen --goal list",
-			"viewstamp trace gen --cfg merge-graph-fetch --goal ParkedWithoutABody --out parked",
+			"viewstamp trace gen --cfg sessions-evict --goal SessionEvicted --out evicted",
 			`viewstamp trace gen --cfg ci-111 --goal "a nack drops an op" --count 5 --out nacks`,
 			"viewstamp trace gen --cfg all --cover mutants --out mutants",
 			"viewstamp trace gen --cfg bug-no_nonce --cover mutants --out mutants",

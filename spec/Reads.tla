@@ -169,7 +169,6 @@ Init ==
 \* The log, as in Normal and CommitWalk.
 
 \* ClientRequest(p): the primary prepares a request.  VRR 4.1, steps 1 to 3.
-\* Go: internal/models/reads clientRequest.
 ClientRequest(p) ==
   /\ IsPrimary(p) /\ Len(log[p]) < MaxOp
   /\ log' = [log EXCEPT ![p] = Append(@, view[p])]
@@ -178,7 +177,6 @@ ClientRequest(p) ==
                  commits, prepare_oks, votes, reads, clock, ghosts>>
 
 \* ReceivePrepare(r): a backup stores the next op and acknowledges it.  VRR 4.1, 4.
-\* Go: internal/models/reads receivePrepare.
 CanReceivePrepare(r) == IsBackup(r) /\ Len(log[r]) < Len(prepares[view[r]])
 ReceivePrepare(r) ==
   LET v == view[r]
@@ -191,7 +189,6 @@ ReceivePrepare(r) ==
                     inherited, commits, votes, reads, clock, ghosts>>
 
 \* PrimaryCommit(p): a replication quorum holds the next op.  VRR 4.1, step 5.
-\* Go: internal/models/reads primaryCommit.
 Held(p, op) ==
   LET by == { r \in Replicas : r = p \/ prepare_oks[view[p]][r] >= op }
   IN Cardinality(by) >= Replication
@@ -212,7 +209,6 @@ PrimaryCommit(p) ==
 
 \* ReceiveCommit(r, k): a backup hears commit number k of its view, the newest or an
 \* older one.  VRR 4.1, steps 6 and 7.
-\* Go: internal/models/reads receiveCommit.
 ReceiveCommit(r, k) ==
   /\ IsBackup(r) /\ commit_max[r] < k /\ k <= Min({commits[view[r]], Len(log[r])})
   /\ commit_max' = [commit_max EXCEPT ![r] = k]
@@ -221,7 +217,6 @@ ReceiveCommit(r, k) ==
 
 \* WalkExecute(r): r executes the next op; a primary acknowledges it to its client.
 \* VRR 4.1, steps 5 and 7; R5.
-\* Go: internal/models/reads walkExecute.
 CanExecute(r) == commit_min[r] < commit_max[r]
 WalkExecute(r) ==
   LET op == commit_min[r] + 1
@@ -240,7 +235,6 @@ Leased(r) == Bug("lease_by_clock") /\ view[r] = 0 /\ clock[r] = 0
 
 \* SendDoViewChange(r, v): r leaves its view and hands its log to the primary of view
 \* v.  From here on it confirms no lower view.  VRR 4.2, steps 1 and 2.
-\* Go: internal/models/reads sendDoViewChange.
 SendDoViewChange(r, v) ==
   /\ view[r] < v /\ ~Leased(r)
   /\ view' = [view EXCEPT ![r] = v]
@@ -254,7 +248,6 @@ SendDoViewChange(r, v) ==
 
 \* BecomePrimary(p): the new primary has a quorum of votes, its own among them, takes
 \* the longest log of the highest log view, and starts the view.  VRR 4.2, steps 3, 4.
-\* Go: internal/models/reads becomePrimary.
 NotAbove(a, b) == \/ a.log_view < b.log_view
                   \/ a.log_view = b.log_view /\ Len(a.log) <= Len(b.log)
 Canonical(D) == CHOOSE m \in D : \A n \in D : NotAbove(n, m)
@@ -279,7 +272,6 @@ BecomePrimary(p) ==
 
 \* ReceiveStartView(r, v): r adopts the log with which view v began, and acknowledges
 \* it.  VRR 4.2, step 5.
-\* Go: internal/models/reads receiveStartView.
 ReceiveStartView(r, v) ==
   /\ v \in started /\ Primary(v) # r
   /\ \/ view[r] < v
@@ -317,14 +309,13 @@ NewRead(p) == [GivenUp EXCEPT !.label = "waiting", !.at = p, !.view = view[p], !
                               !.index = Index(p), !.floor = acknowledged, !.seen = Seen]
 
 \* ReceiveRead(p): a read arrives at a replica that believes that it is primary.
-\* Go: internal/models/reads receiveRead.
 ReceiveRead(p) ==
   /\ IsPrimary(p) /\ Len(reads) < MaxRead
   /\ reads' = Append(reads, NewRead(p))
   /\ UNCHANGED <<replicaVars, viewNetwork, clock, ghosts>>
 
 \* AskIndex(r, p): backup r, of whatever view and status, asks p for the index of a read.
-\* Go: internal/models/reads askIndex; internal/broker metadataCopy.waitFor (after Session.synchronize).
+\* Go: internal/broker metadataCopy.waitFor (after Session.synchronize).
 Indexed(r, v, index) ==
   [GivenUp EXCEPT !.label = "indexed", !.at = r, !.view = v, !.index = index,
                   !.floor = acknowledged, !.seen = Seen]
@@ -339,7 +330,6 @@ AskIndex(r, p) ==
 \* ConfirmView(r, i): r is asked for read i whether it is in the view, and it is.  It
 \* need not have adopted the view's log, only not have left for a higher one.  A shared
 \* round began after read i arrived, so it confirms the earlier reads too, but no later one.
-\* Go: internal/models/reads confirmView.
 CanConfirm(r, i) ==
   LET x == reads[i]
   IN /\ Waiting(x) /\ r # x.at /\ r \notin x.confirmed
@@ -374,7 +364,6 @@ Confirmed(i) ==
 
 \* AnswerRead(i): the round is complete and the log executed up to the index.  A backup
 \* that has been told the index may have left the view since: what it has executed counts.
-\* Go: internal/models/reads answerRead.
 CanAnswer(i) ==
   LET x == reads[i]
   IN \/ /\ Waiting(x) /\ Confirmed(i) /\ x.asker = x.at
@@ -390,7 +379,7 @@ AnswerRead(i) ==
 
 \* AnswerIndex(i): the round is complete, and the primary tells the asker how far it has
 \* executed, once that is the index.  It waits there from then on, in whatever view.
-\* Go: internal/models/reads answerIndex; internal/broker Group.read, Group.nameRange.
+\* Go: internal/broker Group.read, Group.nameRange.
 CanAnswerIndex(i) ==
   LET x == reads[i]
   IN Waiting(x) /\ Confirmed(i) /\ x.asker # x.at /\ commit_min[x.at] >= x.index
@@ -404,7 +393,6 @@ AnswerIndex(i) ==
 
 \* ReadLocally(r): any replica answers from what it has executed, without asking
 \* anybody, and says that the answer may be old.
-\* Go: internal/models/reads readLocally.
 ReadLocally(r) ==
   /\ Local /\ Len(reads) < MaxRead
   /\ reads' = Append(reads,
@@ -414,7 +402,6 @@ ReadLocally(r) ==
   /\ UNCHANGED <<replicaVars, viewNetwork, clock, ghosts>>
 
 \* Tick(r): r's clock goes on, faster or slower than the others'.
-\* Go: internal/models/reads tick.
 Tick(r) ==
   /\ clock[r] < MaxTick
   /\ clock' = [clock EXCEPT ![r] = @ + 1]
@@ -422,7 +409,7 @@ Tick(r) ==
 
 \* ReadRange(i): a backup that was told the index answers a poll at once, from its own
 \* replica, with the ops up to that index.  It gives up if it has not executed them all.
-\* Go: internal/models/reads readRange; internal/broker Session.readRange.
+\* Go: internal/broker Session.readRange.
 ReadRange(i) ==
   LET x == reads[i]
       held == IF Bug("range_from_log") THEN log[x.at] ELSE Shown(x.at)

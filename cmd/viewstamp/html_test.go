@@ -27,7 +27,7 @@ func TestPagesMarkTheStepThatTheTerminalNames(t *testing.T) {
 		{"trace", "conform", "--html", trace, trace},
 		{"trace", "conform", "--html", "-", trace, trace},
 		{"trace", "conform", "--html", "-", "--engine", "tlc", trace},
-		{"check", "--cfg", "reads", "--html", "-"},
+		{"check", "--cfg", "retention", "--html", "-"},
 	} {
 		status, _, report := program.Do(t, arguments...)
 		assert.Equal(t, 2, status, arguments)

@@ -58,7 +58,7 @@ func TestEachModuleWithGoalsNamesThem(t *testing.T) {
 			modules[cfg.Module] = max(modules[cfg.Module], len(names))
 		}
 	}
-	for _, module := range []string{"VSR", "Sessions", "Reads"} {
+	for _, module := range []string{"VSR", "Sessions", "Retention"} {
 		assert.Positive(t, modules[module], module)
 	}
 }

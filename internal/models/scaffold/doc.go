@@ -2,5 +2,5 @@
 // bounds checks, lists of invariants and goals, action labels, quantifiers and canonical text.
 //
 // It holds no protocol logic. Each model restates its TLA+ module by itself, so that one mistake
-// cannot make two models agree. Package internal/models/reads shows the use of each part.
+// cannot make two models agree. Package internal/models/retention shows the use of each part.
 package scaffold

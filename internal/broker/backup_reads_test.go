@@ -2,8 +2,6 @@ package broker
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -12,13 +10,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
-	"github.com/viewstamp/viewstamp/internal/models/reads"
 )
 
 // In Reads.tla a backup that was told a read index either waits until it has executed that op
-// (AnswerRead), or returns exactly the ops up to it (ReadRange). These tests put a broker's backup
-// into each situation in which the model takes one of the two steps, and compare the outcomes. The
-// primary's part is that of any read, which internal/drive/readdrive compares.
+// (AnswerRead), or returns exactly the ops up to it (ReadRange). This test puts a broker's backup
+// into each kind of situation on which those steps depend.
 
 // situation is what the two steps depend on.
 type situation struct {
@@ -34,30 +30,6 @@ type outcome struct {
 	answers bool
 	// polled counts the ops that a poll returns. It is 0 if the backup gives the poll up.
 	polled int
-}
-
-func modelOutcomes(bugs ...reads.Bug) map[situation]outcome {
-	m := reads.Model(reads.Config{N: 2, MaxOp: 3, MaxRead: 1, Asking: true, Polls: true, Bugs: bugs})
-	outcomes, seen := map[situation]outcome{}, map[reads.State]bool{}
-	for queue := m.Init(); len(queue) > 0; queue = queue[1:] {
-		s, o := queue[0], outcome{}
-		m.Next(s, func(a reads.Action, t reads.State) {
-			if !seen[t] {
-				seen[t], queue = true, append(queue, t)
-			}
-			o.answers = o.answers || a.Kind == reads.AnswerRead
-			if a.Kind == reads.ReadRange {
-				o.polled = int(t.Reads[0].Shown.Len)
-			}
-		})
-		read := s.Reads[0]
-		executed, stored := int(s.CommitMin[read.At]), int(s.Log[read.At].Len)
-		// A primary names no empty range. A prepare tells a backup that the op before it is committed.
-		if read.Label == reads.Indexed && read.Index > 0 && stored <= executed+1 {
-			outcomes[situation{int(read.Index), executed, stored > executed}] = o
-		}
-	}
-	return outcomes
 }
 
 // brokerOutcome counts messages and streams in place of ops.
@@ -97,17 +69,23 @@ func brokerOutcome(t *testing.T, at situation) (o outcome) {
 	return o
 }
 
-func TestABackupAnswersReadsAsTheModelAndAsNoMutant(t *testing.T) {
+func TestABackupAnswersAReadOnlyOnceItHasExecutedTheIndex(t *testing.T) {
 	t.Parallel()
-	want, got := modelOutcomes(), map[situation]outcome{}
-	for at := range want {
-		got[at] = brokerOutcome(t, at)
-	}
-	assert.Equal(t, want, got)
-	assert.Greater(t, len(got), 10, "%v", slices.Collect(maps.Keys(got)))
-	for _, bug := range []reads.Bug{
-		"answer_before_reached", "range_not_reached", "range_from_log", "range_exceeded",
+	waits := outcome{}
+	for at, want := range map[situation]outcome{
+		{index: 1, executed: 0}:                  waits,
+		{index: 1, executed: 0, holdsNext: true}: waits,
+		{index: 1, executed: 1}:                  {answers: true, polled: 1},
+		{index: 1, executed: 1, holdsNext: true}: {answers: true, polled: 1},
+		{index: 1, executed: 2}:                  {answers: true, polled: 1},
+		{index: 2, executed: 0, holdsNext: true}: waits,
+		{index: 2, executed: 1}:                  waits,
+		{index: 2, executed: 1, holdsNext: true}: waits,
+		{index: 2, executed: 2, holdsNext: true}: {answers: true, polled: 2},
+		{index: 2, executed: 3}:                  {answers: true, polled: 2},
+		{index: 3, executed: 2, holdsNext: true}: waits,
+		{index: 3, executed: 3}:                  {answers: true, polled: 3},
 	} {
-		assert.NotEqual(t, modelOutcomes(bug), got, string(bug))
+		assert.Equal(t, want, brokerOutcome(t, at), "%+v", at)
 	}
 }

@@ -31,13 +31,12 @@ func TestStory(t *testing.T) {
 			"[StartViewChange(1)]",
 			"PipelineBacked does not hold in state 8: ",
 		},
-		"journal-bug-adopt_torn": {
-			"the next op of the view, made as primary or taken as backup  [AppendPrepare]",
-		},
 		"sessions-bug-birth_ignored": {
 			"Seen in the wild as iggy#3905.", "any message that was ever sent gets the next op",
 		},
-		"partition-bug-adopt_torn": {"Mutant adopt_torn of PartitionLog"},
+		"planes-bug-acknowledge_at_commit": {
+			"Mutant acknowledge_at_commit of Planes", "the metadata commits a purge  [CommitPurge]",
+		},
 	} {
 		t.Run("the story of "+name+" says what, who and why", func(t *testing.T) {
 			t.Parallel()
@@ -92,7 +91,7 @@ func TestAStoryShowsOfTheInitialStateWhatMatters(t *testing.T) {
 		{Changes: []string{"a = 0"}}, {Changes: []string{"a = 1"}},
 	}), "nothing is left out, so nothing is said")
 
-	cfg, c := counterexampleOf(t, "journal-bug-adopt_torn")
+	cfg, c := counterexampleOf(t, "planes-bug-acknowledge_at_commit")
 	short, err := Story(cfg, cfg.Mutant, false, c)
 	require.NoError(t, err)
 	whole, err := Story(cfg, cfg.Mutant, true, c)
@@ -102,7 +101,7 @@ func TestAStoryShowsOfTheInitialStateWhatMatters(t *testing.T) {
 	for _, line := range c.Steps[0].Changes {
 		assert.Contains(t, whole, "        "+line+"\n")
 	}
-	assert.Contains(t, whole, "It breaks NoTorn (R14): boot takes no batch of which nothing verifies.")
+	assert.Contains(t, whole, "It breaks SeesAcknowledged (R22): a request that commits was routed")
 }
 
 func TestSentenceOf(t *testing.T) {
@@ -140,8 +139,8 @@ func TestCounterexampleAsMermaid(t *testing.T) {
 		assert.Contains(t, text, line)
 	}
 
-	_, c = counterexampleOf(t, "journal-bug-adopt_torn")
-	assert.Contains(t, written(t, c, FormatMermaid), "  participant p0 as Journal\n",
+	_, c = counterexampleOf(t, "host-bug-fill_waits")
+	assert.Contains(t, written(t, c, FormatMermaid), "  participant p0 as Host\n",
 		"a module without replicas")
 }
 
@@ -151,7 +150,7 @@ func TestCounterexampleAsTLA(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{
 		"bug-start_hollow", "sessions-bug-birth_ignored",
-		"partition-bug-adopt_torn", "live-bug-same_view_sv", "bug-merge_resurrects",
+		"planes-bug-acknowledge_at_commit", "live-bug-same_view_sv", "bug-merge_resurrects",
 	} {
 		t.Run("the counterexample of "+name+" is a module", func(t *testing.T) {
 			t.Parallel()

@@ -21,7 +21,7 @@ func TestOnlyTheFullSetHasTheLargeCfgsOfFrozenModules(t *testing.T) {
 			omitted[cfg.Module] = true
 		}
 	}
-	assert.True(t, omitted["Membership"])
+	assert.True(t, omitted["VSR"])
 	for module := range omitted {
 		assert.Contains(t, frozenModules, module)
 	}

@@ -238,6 +238,9 @@ func TestTheStoredTraceWithEpochsOfEachReleaseOpensWhole(t *testing.T) {
 	})
 }
 
+// deletedCfgs matches the cfgs of the modules Journal, JournalGroups and Transfer, which are gone.
+var deletedCfgs = regexp.MustCompile(`^(journal|groups|transfer)-`)
+
 // A search goes on, or starts again if its module has changed or has no Go model.
 func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 	t.Parallel()
@@ -249,7 +252,12 @@ func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 		require.NoError(t, err)
 		require.NotEmpty(t, files)
 		for _, file := range files {
-			cfg, err := manifest.Lookup(strings.TrimSuffix(filepath.Base(file), ".search"))
+			name := strings.TrimSuffix(filepath.Base(file), ".search")
+			cfg, err := manifest.Lookup(name)
+			if deletedCfgs.MatchString(name) {
+				require.ErrorContains(t, err, "unknown cfg")
+				continue
+			}
 			require.NoError(t, err)
 			t.Run(cfg.Name, func(t *testing.T) {
 				if cfg.Tier == spec.TierNever {
@@ -257,9 +265,9 @@ func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 				}
 				p := p
 				p.t = t
-				name := p.copyIn(file, nil)
+				saved := p.copyIn(file, nil)
 				assert.Equal(t, cfg.Distinct, figure(t, p.run("check", "--json", "--cfg", cfg.Name,
-					"--resume", name, "--save", name+".next"), "distinct"))
+					"--resume", saved, "--save", saved+".next"), "distinct"))
 			})
 		}
 		p.copyIn(files[0], nil)

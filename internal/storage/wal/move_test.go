@@ -12,7 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
-// R17, NoStall of JournalGroups: prepares have filled the log, none commits, and view changes go
+// R17: prepares have filled the log, none commits, and view changes go
 // on writing state records. With moving that goes on for as long as anybody likes; without, the
 // log is full after one file of them (the twin is mutant no_slot_for_moving of the spec).
 func TestStateRecordsAloneDoNotFillTheLog(t *testing.T) {

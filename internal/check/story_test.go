@@ -139,8 +139,8 @@ func TestCounterexampleAsMermaid(t *testing.T) {
 		assert.Contains(t, text, line)
 	}
 
-	_, c = counterexampleOf(t, "host-bug-fill_waits")
-	assert.Contains(t, written(t, c, FormatMermaid), "  participant p0 as Host\n",
+	_, c = counterexampleOf(t, "backoff-bug-moves_at_once")
+	assert.Contains(t, written(t, c, FormatMermaid), "  participant p0 as Backoff\n",
 		"a module without replicas")
 }
 

@@ -47,7 +47,6 @@
 //     Porcupine's.
 //   - storage faults: acknowledged data survives a fault or a crash at sampled storage operations.
 //   - storage costs: a WAL batch costs one sync.
-//   - partition log model: real WALs follow the PartitionLog model through crashes.
 //   - client table model: the client table follows the Sessions model.
 //   - TLC models: TLC finds the manifest's results for the clean cfgs.
 //   - TLC graphs: TLC and the Go model produce the same labelled state graph.

@@ -7,6 +7,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
+// Keys of Check.Figures of the jobs that follow walks.
+const (
+	FigureWalks = "walks"
+	FigureSteps = "steps"
+)
+
 // comparison drives production code along random walks of its model, at bounds that no search
 // reaches, and compares the two after every step. The negative control is the same code with a
 // defect, which must be found.

@@ -15,11 +15,6 @@ func specCases(t *testing.T) map[string]ruleCase {
 			edit(t, "model/vsr/action.go", "\tactionEnd\n", "\tActionExtra\n"),
 			"model/vsr/action.go:9: actions: Extra is not an action of Next in spec/VSR.tla",
 		},
-		"the partition model lacks an action": {
-			edit(t, "internal/models/partitionlog/log.go", "const AppendPrepare", "const Another"),
-			"internal/models/partitionlog/log.go:5: actions: Another is not an action of Next " +
-				"in spec/Partition",
-		},
 		"the trace format lacks an action in its list": {
 			edit(t, "traces/action.go", "Request, ActionStallTruncate}", "Request}"),
 			"spec/VSR.tla:1: actions: Next takes StallTruncate, which traces: Actions() does not",
@@ -41,13 +36,8 @@ func specCases(t *testing.T) map[string]ruleCase {
 			"spec/Normal.tla:9: spec-pointers: StallTruncate names the package impl/core",
 		},
 		"an action names no Go code": {
-			edit(
-				t,
-				"spec/PartitionLog.tla",
-				"Go: internal/models/partitionlog appendPrepare.",
-				"It appends.",
-			),
-			"spec/PartitionLog.tla:4: spec-pointers: AppendPrepare names no Go code",
+			edit(t, "spec/Normal.tla", "Go: ", "See "),
+			"spec/Normal.tla:4: spec-pointers: ClientRequest names no Go code",
 		},
 		"an invariant without a mutant": {
 			edit(t, "spec/VSR.tla", "Mutant narrow breaks it.", "Mutant broad breaks it."),

@@ -21,12 +21,14 @@ func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
 
 func TestAStoryNamesTheOtherCfgsOfItsMutantAndHidesWhatNeverChanges(t *testing.T) {
 	t.Parallel()
-	stdout, stderr := program.Exits(t, cli.StatusPassed, "check --bug adopt_torn")
-	require.Equal(t, "viewstamp: showing cfg partition-bug-adopt_torn; "+
-		"use --cfg to see this mutant in partition-bug-adopt_torn-synced\n", stderr)
-	require.NotContains(t, stdout, "acknowledged = {}")
-	_, stdout, _ = program.Do(t, "check", "--bug", "adopt_torn", "--full")
-	require.Contains(t, stdout, "acknowledged = {}")
+	const command = "check --bug duplicate_in_pipeline"
+	stdout, stderr := program.Exits(t, cli.StatusPassed, command)
+	require.Equal(t, "viewstamp: showing cfg sessions-bug-duplicate_in_pipeline; "+
+		"use --cfg to see this mutant in sessions-bug-duplicate_in_pipeline-number\n", stderr)
+	require.Contains(t, stdout, "--full shows them")
+	full, _ := program.Exits(t, cli.StatusPassed, command+" --full")
+	require.NotContains(t, full, "--full shows them")
+	require.Greater(t, len(full), len(stdout))
 }
 
 func TestACounterexampleOfCoreNamesItsOpsAndMessages(t *testing.T) {

@@ -441,8 +441,10 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 	"LoseBody": func(c claim, _, _ *frame) bool {
 		return c.old.stores(c.Op) && !c.now.stores(c.Op)
 	},
-	"Admit":        func(c claim, _, is *frame) bool { return c.records("class") && c.fitsClass(is) },
-	"Refuse":       func(c claim, _, is *frame) bool { return c.records("reason") && c.fitsReason(is) },
+	"Admit": func(c claim, _, is *frame) bool { return c.records("class") && c.fitsClass(is) },
+	"Refuse": func(c claim, _, is *frame) bool {
+		return c.records("reason") && c.fitsReason(is)
+	},
 	"replies":      answers("waiting", "answered"),
 	"repliesAgain": answers("answered", "answered"),
 	"rejects":      answers("waiting", "refused"),

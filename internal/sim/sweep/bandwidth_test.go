@@ -74,6 +74,7 @@ func TestConcurrentSendsCrossANarrowLinkFromTheClients(t *testing.T) {
 }
 
 func TestLargePollsCrossANarrowLinkToTheClient(t *testing.T) {
+	long(t)
 	const count, size = 1000, 4000
 	narrowClients.each(t, func(w *world, cause conditions) {
 		c := w.newBrokers().open(w.t.Context())

@@ -14,5 +14,6 @@
 //
 // Many clients make the processors the bottleneck, which virtual time cannot show. That row
 // therefore runs real processes, and only if VIEWSTAMP_SWEEP is set. `make sweep` sets it, and
-// needs an idle machine. The short tests try the slowest point of some other rows.
+// needs an idle machine. The short tests are a sample: the quick tests, each test that a mutant
+// names, and the slowest point of some rows.
 package sweep

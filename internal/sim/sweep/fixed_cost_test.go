@@ -29,6 +29,7 @@ const submitters = 128
 func allowedCommands(cost time.Duration) float64 { return submitters / (2 * cost).Seconds() }
 
 func TestCommandsShareSlowTransactions(t *testing.T) {
+	long(t)
 	slowTransactions.each(t, func(w *world, cause conditions) {
 		load := startLoad(submitters, w.newLibrary().primary.submits(nil))
 		w.requireRate(cause, allowedCommands(cause.transaction), load)

@@ -18,6 +18,7 @@ import (
 // These tests cover single cases of the rule whose table is in holders_test.go.
 
 func TestASlowBackupFinishesOnANodeWithRoom(t *testing.T) {
+	long(t)
 	t.Parallel()
 	withLogs(t, func(ctx context.Context, w *world) {
 		b := w.newRetainingBrokers()
@@ -151,6 +152,7 @@ func (c *freezing) Freeze() func(io.Writer) error {
 
 // The load is so fast that the disk would be full before the host repeats a postponed snapshot.
 func TestAPostponedSnapshotFollowsItsBackupAtOnce(t *testing.T) {
+	long(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		callers int

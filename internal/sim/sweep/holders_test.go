@@ -56,10 +56,8 @@ func TestNoHolderStopsACluster(t *testing.T) {
 		for product, begin := range holderRows[holder] {
 			for _, peer := range []peerState{stuck, slow, down} {
 				t.Run(fmt.Sprint(holder, "/", product, "/", peer), func(t *testing.T) {
+					long(t)
 					t.Parallel()
-					if peer != stuck {
-						long(t)
-					}
 					withLogs(t, func(ctx context.Context, w *world) {
 						begin(ctx, w, peer).check(w, holder, peer)
 					})

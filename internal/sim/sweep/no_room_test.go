@@ -53,6 +53,7 @@ func fastLinks() conditions {
 }
 
 func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
+	long(t)
 	t.Parallel()
 	// The peers release their logs before the node returns, or once it is stuck.
 	for name, releasedBefore := range map[string]bool{
@@ -88,6 +89,7 @@ func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
 
 // Another program takes all space that the node frees, so the node cannot even store its view.
 func TestANodeWithoutRoomForItsSuperblockReportsAFullDisk(t *testing.T) {
+	long(t)
 	t.Parallel()
 	for lasts, warnings := range map[time.Duration]int{1900 * time.Millisecond: 0, time.Minute: 1} {
 		t.Run(lasts.String(), func(t *testing.T) {
@@ -127,6 +129,7 @@ func TestABriefLackOfRoomIsNotReported(t *testing.T) {
 
 // The broker's own measure of free space does not see a quota.
 func TestABrokerWithoutRoomToCatchUpReportsFullStorage(t *testing.T) {
+	long(t)
 	t.Parallel()
 	simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 		w.set(fastLinks())

@@ -35,6 +35,7 @@ func (w *world) beginTransfer() library {
 }
 
 func TestATransferEndsWhateverHappensDuringIt(t *testing.T) {
+	long(t)
 	t.Parallel()
 	for name, event := range map[string]func(context.Context, library){
 		"the view changes": func(ctx context.Context, l library) {

@@ -16,6 +16,7 @@ import (
 // A replaced disk must wait for a sender whose Snapshot is slow, and leave one that is broken.
 
 func TestAReplacedDiskLeavesASenderWhoseSnapshotFails(t *testing.T) {
+	long(t)
 	t.Parallel()
 	errNoSpace := errors.New("no space for a copy of the database")
 	for name, snapshot := range map[string]func(ctx context.Context, w io.Writer) error{
@@ -79,6 +80,7 @@ func TestAHungSnapshotHoldsUpOnlyTheNewNode(t *testing.T) {
 }
 
 func TestCommandsGoOnWhileTwoSnapshotsAreWanted(t *testing.T) {
+	long(t)
 	t.Parallel()
 	const lasting = 30 * time.Second
 	for name, cause := range map[string]func(context.Context, library){
@@ -110,6 +112,7 @@ func TestCommandsGoOnWhileTwoSnapshotsAreWanted(t *testing.T) {
 }
 
 func TestASilentSnapshotDoesNotReachThePrimaryOfFiveNodes(t *testing.T) {
+	long(t)
 	t.Parallel()
 	silences := seconds(1, 7, 19, 45, 90)
 	if testing.Short() {
@@ -136,6 +139,7 @@ func TestASilentSnapshotDoesNotReachThePrimaryOfFiveNodes(t *testing.T) {
 
 // The machines have no Freeze, so a snapshot at the primary would stop the commands.
 func TestCommandsGoOnWhileABackupTakesASilentSnapshot(t *testing.T) {
+	long(t)
 	t.Parallel()
 	lengths, pauses := seconds(1, 7, 19, 30), seconds(0.02, 4)
 	if testing.Short() {
@@ -200,6 +204,7 @@ func (m *member) submitEach(ctx context.Context, pause time.Duration) (stop func
 }
 
 func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
+	long(t)
 	t.Parallel()
 	const lasting = 40 * time.Second
 	for name, writes := range map[string]int{"that writes": 40, "that is silent": 1} {

@@ -1,6 +1,10 @@
-// Command viewstamp checks a Viewstamped Replication protocol and everything that was
-// built by it: the models, the production core, recorded traces, the simulator and the
-// histories of clients.
+// Command viewstamp checks replicated systems, and runs one.
+//
+// It model checks, proves and explains TLA+ specifications, both the built-in ones of Viewstamped
+// Replication and a user's own. It validates traces and logs against them, checks histories for
+// linearizability, tests other implementations, and simulates the production code under faults. It
+// also runs the message broker with its clients' and operators' commands, and serves the
+// playground.
 //
 // This package holds only main and the tests that span commands. The commands, their flags and
 // their output are in cmd/internal/cli.

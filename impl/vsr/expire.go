@@ -57,6 +57,17 @@ func (r *Replica) ForgetTime() {
 	r.preVote.stalled, r.viewChangeDoublings = 0, 0
 }
 
+// ResumeTime ends [Replica.ForgetTime]: each running timer begins again, so that a model checker
+// can go on with [Tick].
+func (r *Replica) ResumeTime() {
+	r.rng = newJitter(r.config)
+	for _, timer := range r.timers.all() {
+		if timer.running {
+			timer.restart(r)
+		}
+	}
+}
+
 func (t *timers) all() []*timer {
 	return []*timer{
 		&t.prepare, &t.commit, &t.heartbeat, &t.viewChange, &t.viewChangeStatus, &t.probe,

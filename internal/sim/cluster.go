@@ -23,6 +23,9 @@ type Config struct {
 	// Server, if it is not nil, sets all of the server's options, and validates each step against
 	// Core. Only the project's own packages set it.
 	Server *judged.Group
+	// Bare is for a caller that delivers the packets' messages, and damages disks in any way. Packets
+	// then have no frames, and hosts report detached prepares and unreadable bodies, as a server's do.
+	Bare bool
 	// Suffix is vsr.Config's.
 	Suffix      int
 	Checkpoints Checkpoints
@@ -57,8 +60,6 @@ type Cluster struct {
 	// forked is set in a [Cluster.Fork], whose disks may have any damage. Its hosts therefore report
 	// detached prepares and unreadable bodies, as a server's do.
 	forked bool
-	// unframed leaves the frames of packets empty, for a caller that delivers their messages.
-	unframed bool
 }
 
 // Member is one replica with its disk and state machine.
@@ -97,7 +98,7 @@ var ClusterID = wire.ClusterIDOf("simulated")
 
 // NewCluster formats the disks and starts the replicas, in view 0.
 func NewCluster(config Config) (*Cluster, error) {
-	c := &Cluster{config: config}
+	c := &Cluster{config: config, forked: config.Bare}
 	for i := range config.Replicas {
 		c.members = append(c.members, &Member{id: i})
 		if err := c.Restart(i); err != nil {
@@ -163,7 +164,7 @@ func (c *Cluster) Input(replica int, in vsr.Input) {
 	var frame []byte
 	for i, e := range out.Messages {
 		isNew := i == 0 || e.Message != out.Messages[i-1].Message // Most go to several replicas.
-		if isNew && !c.unframed {
+		if isNew && !c.config.Bare {
 			frame = wire.Encode(e.Message)
 		}
 		if syncsFor(m.core, e.Message) {
@@ -217,9 +218,15 @@ func (c *Cluster) report(replica int, events []vsr.Event) {
 // Packets lists what is under way, oldest first. The slice is the cluster's.
 func (c *Cluster) Packets() []Packet { return c.packets }
 
-// take hands over what is under way; the caller keeps it from then on. The slice is valid
+// Resend puts packets that were taken under way again.
+func (c *Cluster) Resend(packets []Packet) { c.packets = append(c.packets, packets...) }
+
+// Sent returns how many packets the replicas have sent.
+func (c *Cluster) Sent() int { return c.sent }
+
+// Take hands over what is under way; the caller keeps it from then on. The slice is valid
 // until the next input.
-func (c *Cluster) take() []Packet {
+func (c *Cluster) Take() []Packet {
 	taken := c.packets
 	c.packets = c.packets[:0]
 	return taken

@@ -1,13 +1,11 @@
-package sim
+package sim_test
 
 import (
 	"flag"
 	"fmt"
 	"hash/maphash"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -16,12 +14,16 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/sim/progress"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
 // The simulators end their faults before they demand progress, and a replica that returns can hide
 // a stall. This test asks of states in the middle of a run whether each quorum could go on alone.
-// dead_walk_test.go supplies the states, and dead_rescue_test.go judges them.
+// dead_walk_test.go supplies the states, and package progress judges them. Unlike the search of
+// that package, it has late packets, crashes within writes, and up to seven replicas.
 //
 // It runs cores without their hosts. Writes finish in order, all replicas get a member list at
 // once, and the failure detector is an imitation.
@@ -64,18 +66,7 @@ func TestARepairThatEndsAtTheCommitPointHasADeadState(t *testing.T) {
 	t.Parallel()
 	dead := newSearch().run(0, vsr.DefectNarrowRepair)
 	require.NotNil(t, dead)
-	assert.Zero(t, dead.rescue.servedAt, dead)
-}
-
-func TestEachExcuseOfADeadStateIsInTheManual(t *testing.T) {
-	t.Parallel()
-	page, err := os.ReadFile("../../docs/reference/limits.md")
-	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## A group stops\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	for _, excuse := range []string{replacedDiskWaits, tooFewTrusted, noGoodCopy} {
-		assert.Contains(t, section, "### "+excuse+"\n")
-	}
+	assert.False(t, dead.rescue.Served(), dead)
 }
 
 // search chooses the states that get a rescue. It prefers those of a rare shape.
@@ -91,7 +82,7 @@ func newSearch() *search { return &search{shapes: map[uint64]int{}} }
 // deadState is a rescue that has failed within the last move of a course.
 type deadState struct {
 	course course
-	rescue *rescue
+	rescue *progress.Rescue
 }
 
 // run returns the first dead state in the walks of a seed, or nil.
@@ -112,9 +103,9 @@ type standings [vsr.ReplicaCountMax]vsr.Standing
 // follow looks at the quorums of a replica after each step that has changed its summary, and after
 // one in 16 of the others.
 func (y *search) follow(k course) *deadState {
-	w, g := newWalk(k), newRandom(^k.seed)
+	w, g := newWalk(k), sim.NewRandom(^k.seed)
 	var now standings
-	var failed *rescue
+	var failed *progress.Rescue
 	w.visit = func(actor int) {
 		before := now[actor]
 		now[actor] = vsr.Standing{}
@@ -129,7 +120,7 @@ func (y *search) follow(k course) *deadState {
 			if !quorum.Has(wire.ReplicaID(actor)) || !y.selects(g, w, quorum, &now) {
 				continue
 			}
-			if s := newRescue(w, quorum, drawManner(g, quorum, all)); !y.passes(s) {
+			if s := w.newRescue(quorum, drawManner(g, quorum, all)); !y.passes(s) {
 				failed = s
 			}
 		}
@@ -145,10 +136,10 @@ func (y *search) follow(k course) *deadState {
 
 // selects decides whether a set of replicas gets a rescue. For two of three replicas, the nth state
 // of one shape has a chance of 3/n. A larger group has many more quorums, so each has less.
-func (y *search) selects(g random, w *walk, quorum members.Nodes, now *standings) bool {
+func (y *search) selects(g virtual.Random, w *walk, quorum members.Nodes, now *standings) bool {
 	nodes := w.list().Nodes().Count()
 	rarity := max(1, 1<<(quorum.Count()+nodes)/32*(nodes-2))
-	if !g.Chance(1, rarity) || !suffices(quorum, w.list()) {
+	if !g.Chance(1, rarity) || !progress.Suffices(quorum, w.list().Epochs) {
 		return false
 	}
 	shape := w.shapeOf(quorum, now)
@@ -156,29 +147,32 @@ func (y *search) selects(g random, w *walk, quorum members.Nodes, now *standings
 	return g.IntN(y.shapes[shape]) < max(5-quorum.Count(), 1)
 }
 
-func drawManner(g random, quorum, all members.Nodes) manner {
-	how := manner{detector: g.Chance(1, 2), eager: g.Chance(1, 2), outage: g.Pick(0, 0, 500)}
+func drawManner(g virtual.Random, quorum, all members.Nodes) progress.Manner {
+	how := progress.Manner{Detector: g.Chance(1, 2), Eager: g.Chance(1, 2), Outage: g.Pick(0, 0, 500)}
 	if g.Chance(1, 4) {
-		how.restarted = quorum & members.Nodes(g.IntN(1<<vsr.ReplicaCountMax))
+		how.Restarted = quorum & members.Nodes(g.IntN(1<<vsr.ReplicaCountMax))
 	}
-	if how.detector && g.Chance(1, 3) {
-		how.deaf = all &^ quorum
+	if how.Detector && g.Chance(1, 3) {
+		how.Deaf = all &^ quorum
 	}
 	return how
 }
 
-// passes reports whether a quorum goes on, or has an excuse. An excuse can also appear during the
-// rescue, when a write that was in flight completes.
-func (y *search) passes(s *rescue) bool {
-	switch {
-	case s.excuse() == "" && s.run():
-		y.rescued++
-	case s.excuse() != "":
+func (w *walk) newRescue(quorum members.Nodes, how progress.Manner) *progress.Rescue {
+	return progress.NewRescue(w.Cluster, progress.Plan{
+		Manner: how, Quorum: quorum, Epochs: w.list().Epochs, Victims: w.damaged,
+	})
+}
+
+// passes reports whether a quorum goes on, or has an excuse.
+func (y *search) passes(s *progress.Rescue) bool {
+	passes, excuse := s.Run()
+	if excuse != "" {
 		y.excused++
-	default:
-		return false
+	} else if passes {
+		y.rescued++
 	}
-	return true
+	return passes
 }
 
 // outline is a replica's state without its numbers, as seen within one quorum.
@@ -230,16 +224,17 @@ func (d *deadState) shrunk() *deadState {
 }
 
 // failsAfter tries the same rescue within the last move of another course.
-func (d *deadState) failsAfter(k course) (failed *rescue) {
-	w, last, quorum := newWalk(k), len(k.moves)-1, d.rescue.quorum
+func (d *deadState) failsAfter(k course) (failed *progress.Rescue) {
+	w, last, quorum := newWalk(k), len(k.moves)-1, d.rescue.Quorum
 	for _, m := range k.moves[:last] {
 		w.play(m)
 	}
 	w.visit = func(int) {
-		if failed != nil || quorum&^w.list().Nodes() != 0 || !suffices(quorum, w.list()) {
+		list := w.list()
+		if failed != nil || quorum&^list.Nodes() != 0 || !progress.Suffices(quorum, list.Epochs) {
 			return
 		}
-		if s := newRescue(w, quorum, d.rescue.manner); !newSearch().passes(s) {
+		if s := w.newRescue(quorum, d.rescue.Manner); !newSearch().passes(s) {
 			failed = s
 		}
 	}
@@ -248,13 +243,6 @@ func (d *deadState) failsAfter(k course) (failed *rescue) {
 }
 
 func (d *deadState) String() string {
-	s := d.rescue
-	text := fmt.Sprintf("after the walk %+v\nthe quorum %v of %v does not go on with %+v; it ends as:",
-		d.course, s.quorum, s.config.Server.Members.Epochs, s.manner)
-	for r := range s.quorum.All {
-		core := s.Core(int(r))
-		text += fmt.Sprintf("\n  r%d %+v, lacks %v, corrupt %v", r, core.Standing(), core.State().Hollow,
-			core.Corrupt())
-	}
-	return text
+	return fmt.Sprintf("after the walk %+v\na quorum does not go on with %+v\n%s", d.course,
+		d.rescue.Plan, d.rescue)
 }

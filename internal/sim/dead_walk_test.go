@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"slices"
@@ -6,9 +6,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/groups"
-	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
-	"github.com/viewstamp/viewstamp/internal/sim/judged"
+	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/sim/progress"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -48,7 +47,7 @@ var moveKinds = []string{
 
 // drawCourse gives each walk only some kinds of move, so that rare sequences of them occur.
 func drawCourse(seed uint64) course {
-	g := newRandom(seed)
+	g := sim.NewRandom(seed)
 	k := course{
 		seed: seed, voters: g.Pick(1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7),
 		suffix: g.Pick(1, 2, 0), window: g.Pick(2, 0, 256), policy: vsr.Policy(g.Between(1, 2)),
@@ -78,7 +77,7 @@ func drawCourse(seed uint64) course {
 }
 
 type walk struct {
-	*Cluster
+	*sim.Cluster
 	course
 	// damaged replicas have lost data at some time.
 	damaged members.Nodes
@@ -91,37 +90,27 @@ type walk struct {
 	// calls counts the requests and reads.
 	calls uint64
 	// late are packets that arrive at each echo.
-	late []Packet
+	late []sim.Packet
 	// visit sees the state after each step of a replica.
 	visit func(replica int)
 }
 
-// stateless is a state machine that the copies of a replica can share.
-type stateless struct{ statemachine.Plain }
-
-func (stateless) Execute(*wire.Prepare) []byte     { return nil }
-func (stateless) Checksum() wire.Checksum          { return wire.Checksum{} }
-func (stateless) AppendSnapshot(dst []byte) []byte { return dst }
-func (stateless) Restore([]byte) error             { return nil }
-
-// newWalk boots cores with a server's options and timers.
 func newWalk(k course) *walk {
-	server := &judged.Group{Seals: true, PreVote: true, Policy: k.policy}
-	server.Members = members.Founders("", make([]members.Address, k.voters+k.learners))
-	server.Members.Epochs[0].Voters = members.Below(k.voters)
-	c, err := NewCluster(Config{
-		Seed: k.seed, Replicas: k.voters + k.learners, Server: server, Suffix: k.suffix,
-		Timers: groups.Timers(), Limits: vsr.Limits{Pipeline: 8, RepairOps: k.window},
-		Checkpoints: Checkpoints{ChunkBytes: 12, Every: k.every}, Defects: k.defects,
-		Machine: func() statemachine.Machine { return stateless{} },
-		OnRead:  func(int, vsr.ReadReady) {}, OnReadRefused: func(int, vsr.ReadRefused) {},
-	})
-	must(err)
-	c.forked, c.unframed = true, true
+	c := progress.Boot(sim.Config{
+		Seed: k.seed, Replicas: k.voters + k.learners, Suffix: k.suffix, Defects: k.defects,
+		Limits:      vsr.Limits{RepairOps: k.window},
+		Checkpoints: sim.Checkpoints{ChunkBytes: 12, Every: k.every},
+	}, k.voters, k.policy)
 	return &walk{Cluster: c, course: k, visit: func(int) {}}
 }
 
-func (w *walk) list() *members.List { return w.config.Server.Members }
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func (w *walk) list() *members.List { return w.Server().Members }
 
 // leader returns the first primary from a replica on, or that replica.
 func (w *walk) leader(from int) int {
@@ -138,7 +127,7 @@ func (w *walk) tick(ticks int) {
 		if w.load > 0 && now%w.load == 2 && now < 64 {
 			w.play(move{kind: "request", replica: now % w.Replicas()})
 		}
-		for _, p := range slices.Clone(w.take()) {
+		for _, p := range slices.Clone(w.Take()) {
 			lost := w.mute.Has(wire.ReplicaID(p.From)) || w.deaf.Has(wire.ReplicaID(p.To))
 			if !lost && w.Up(p.To) && w.dropped[p.To] != p.Message.Command() {
 				w.Input(p.To, vsr.Receive{Message: p.Message})
@@ -146,14 +135,14 @@ func (w *walk) tick(ticks int) {
 			}
 		}
 		for id := range w.list().Nodes().All {
-			r, sent := int(id), w.sent
-			if w.Input(r, vsr.Tick{}); w.sent > sent {
+			r, sent := int(id), w.Sent()
+			if w.Input(r, vsr.Tick{}); w.Sent() > sent {
 				w.visit(r)
 			}
 			if w.CheckpointDue(r) {
 				w.play(move{kind: "checkpoint", replica: r})
 			}
-			for i := 0; i < 3 && w.work(r, !w.heldDisk.Has(id), !w.heldMachine.Has(id)); i++ {
+			for i := 0; i < 3 && w.Work(r, !w.heldDisk.Has(id), !w.heldMachine.Has(id)); i++ {
 				w.visit(r)
 			}
 		}
@@ -191,7 +180,7 @@ func (w *walk) play(m move) {
 		w.calls++
 		w.Input(r, vsr.ReadRequest{ID: w.calls, Level: vsr.ReadLinearizable})
 	case "checkpoint":
-		w.checkpointIfPossible(r)
+		w.CheckpointIfPossible(r)
 	case "leave":
 		w.Input(r, vsr.LeaveView{})
 	case "suspect":
@@ -202,9 +191,9 @@ func (w *walk) play(m move) {
 			w.tick(1)
 		}
 	case "delay":
-		w.late = append(w.late, w.take()...)
+		w.late = append(w.late, w.Take()...)
 	case "echo":
-		w.packets = append(w.packets, w.late...)
+		w.Resend(w.late)
 	case "isolate":
 		w.deaf, w.mute = only, only
 	case "deafen":
@@ -244,14 +233,14 @@ func (w *walk) play(m move) {
 		}
 	case "damage":
 		w.Crash(r, lands)
-		w.config.Server.Fault(r, traces.FaultLog)
-		w.Damage(r, max(len(w.members[r].disk.records)*damageWays-1-m.n%12, 0))
+		w.Server().Fault(r, traces.FaultLog)
+		w.Damage(r, max(w.DamageWays(r)-1-m.n%12, 0))
 		must(w.Restart(r))
 	case "lose_power":
 		w.losePower(only)
 	case "blackout":
 		if w.learners == 0 || w.policy == vsr.PolicyPersisted { // A learner may halt (limits.md).
-			w.take()
+			w.Take()
 			w.losePower(w.list().Nodes())
 		}
 	case "voters":
@@ -265,7 +254,7 @@ func (w *walk) play(m move) {
 // write sends a request. In one walk of four, some requests are large.
 func (w *walk) write(r int) {
 	w.calls++
-	write := newWrite(w.calls)
+	write := progress.NewWrite(w.calls)
 	if w.seed%4 == 0 && w.calls%4 == 1 {
 		write.Body = largeBody
 	}
@@ -310,48 +299,23 @@ func (w *walk) changeVoters(r, n int) {
 			voters &^= members.Only(old.Voters.At(uint64(n / 3)))
 		}
 		list.Epochs = []members.Epoch{old, {Number: old.Number + 1, Voters: voters}}
-		w.setList(&list)
+		list.Version++
+		w.SetMembers(&list, list.Nodes())
 	}
-	var current members.Nodes
-	target := list.Target()
-	for v := range target.Voters.All {
-		core := w.Core(int(v))
-		current.AddIf(core != nil && core.Standing().LogView == now.View && !core.Doubts() &&
-			core.HeldThrough(0) >= now.CommitMax, v)
-	}
-	if target.Voters&^list.Epochs[0].Voters&^current == 0 &&
-		current.Count() >= vsr.QuorumsOf(target.Voters.Count()).ViewChange {
-		w.Request(r, &wire.Request{
-			Cluster: ClusterID, Operation: members.OperationChange,
-			Number: wire.RequestNumber(target.ViewLedBy(current.At(uint64(n / 30)))),
-		})
+	if successors := progress.Successors(&list, now, w.Core); successors != 0 {
+		w.Request(r, progress.NewChange(&list, successors.At(uint64(n/30))))
 	}
 }
 
 // retire ends a change that a replica has seen settle, and stops the voters that have left.
 func (w *walk) retire(r int) {
-	list := *w.list()
+	list := w.list()
 	target := list.Target()
 	if !w.Up(r) || !w.Core(r).Settled() || members.EpochOf(w.Core(r).View()) != target.Number {
 		return
 	}
-	gone := list.Needed() &^ target.Voters
-	list.Epochs = []members.Epoch{target}
-	list.Members = slices.DeleteFunc(slices.Clone(list.Members), func(m members.Member) bool {
-		return gone.Has(m.Node)
-	})
-	for v := range gone.All {
+	for v := range (list.Needed() &^ target.Voters).All {
 		w.Crash(int(v), nil)
 	}
-	w.setList(&list)
-}
-
-func (w *walk) setList(list *members.List) {
-	list.Version++
-	w.config.Server.Members = list
-	for r := range w.Replicas() {
-		if w.Up(r) {
-			w.Core(r).SetMembers(list)
-		}
-	}
+	w.SetMembers(progress.Retired(list), list.Nodes())
 }

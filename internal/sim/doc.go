@@ -58,6 +58,7 @@
 //   - crossplane: a workload that mixes metadata operations and sends.
 //   - sweep: runs whole nodes on slow links and disks in virtual time.
 //   - judged: gives simulated cores the server's options, and has Core judge them.
+//   - progress: searches all states of small scopes for one from which a quorum cannot go on.
 //   - scenario: runs the files of traces/testdata, which script one run and its output.
 //   - virtual, seeds: virtual time with seeded draws, and runs of a range of seeds.
 package sim

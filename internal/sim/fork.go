@@ -15,9 +15,14 @@ import (
 // may act in the copy, because it shares the others with c. It also shares that replica's state
 // machine, which must therefore have no state.
 func (c *Cluster) Fork(replica int, server *judged.Group) *Cluster {
-	fork, m := *c, *c.members[replica]
-	fork.members, fork.packets, fork.config.Server = slices.Clone(c.members), nil, server
-	fork.members[replica], fork.forked = &m, true
+	fork := c.With(server, c.members[replica])
+	fork.forked = true
+	return fork
+}
+
+// clone returns a copy that shares only the state machine.
+func (m *Member) clone() *Member {
+	m = new(*m)
 	if m.core != nil {
 		m.core = m.core.Clone()
 	}
@@ -35,7 +40,7 @@ func (c *Cluster) Fork(replica int, server *judged.Group) *Cluster {
 			}
 		}
 	}
-	return &fork
+	return m
 }
 
 // The ways in which a record of a WAL can be damaged.
@@ -49,6 +54,11 @@ const (
 	// damageWays counts them.
 	damageWays = damageRecord + 1
 )
+
+// DamageWays returns the number of ways in which [Cluster.Damage] can damage a replica's WAL.
+func (c *Cluster) DamageWays(replica int) int {
+	return len(c.members[replica].disk.records) * damageWays
+}
 
 // Damage damages the WAL of a replica that is down. It numbers the possible ways from 0, and
 // reports false if there is no way of that number. The caller tells the judge of the fault.

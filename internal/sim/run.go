@@ -205,7 +205,7 @@ func (s *simulation) takeUp(replica int) {
 		s.fail(FailContradiction, "%s", s.cluster.caught)
 		return
 	}
-	for _, p := range s.cluster.take() {
+	for _, p := range s.cluster.Take() {
 		s.check.sent(p)
 		s.send(p)
 	}

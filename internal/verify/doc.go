@@ -34,6 +34,8 @@
 //     only).
 //   - core search: real cores refine the model in all interleavings within small bounds, and on
 //     longer random walks.
+//   - dead states: from each state of small scopes, each quorum of real cores answers a write and a
+//     read alone; the search finds both known stalls.
 //   - runs of Core: real hosts follow each correct run of CoreRuns.tla, refuse the bad step of
 //     each mutant's counterexample, and pass the stored runs and some walks.
 //   - trace replay: real cores follow traces generated from the model.

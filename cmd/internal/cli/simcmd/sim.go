@@ -28,7 +28,7 @@ There are two simulators. 'sim nodes' runs whole servers, with their broker and 
 'sim run' runs only the protocol state machines of one replica group.`,
 			"viewstamp sim run --seed 7",
 			"viewstamp sim swarm --seeds 1..100"),
-		t.simRun(), t.simSwarm(), t.simScenario(), t.simNodes(), t.simShrink())
+		t.simRun(), t.simSwarm(), t.simScenario(), t.simNodes(), t.simShrink(), t.simProgress())
 }
 
 // ticksMax bounds a run, whose history and log are in memory to its end.
@@ -87,16 +87,22 @@ func (f *simFlags) options(command *cobra.Command) (sim.Options, error) {
 		Ticks: f.ticks, Replicas: f.replicas, Clients: f.clients, Requests: f.requests,
 		Faults: level, NoCheckpoints: !f.checkpoints, Wipe: f.wipe, Rare: f.rare,
 	}
-	for _, name := range f.defects {
+	options.Defects, err = parseDefects(command, f.defects)
+	return options, err
+}
+
+// parseDefects returns the built-in mutants that --defect names.
+func parseDefects(command *cobra.Command, names []string) (all vsr.Defects, _ error) {
+	for _, name := range names {
 		name, err := suggest.Pick("mutant", name, vsr.DefectNames())
 		if err != nil {
-			return sim.Options{}, cli.Usage(command, "--defect: %v", err)
+			return 0, cli.Usage(command, "--defect: %v", err)
 		}
 		defect, err := vsr.ParseDefect(name)
 		if err != nil {
-			return sim.Options{}, err
+			return 0, err
 		}
-		options.Defects |= defect
+		all |= defect
 	}
-	return options, nil
+	return all, nil
 }

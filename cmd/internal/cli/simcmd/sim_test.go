@@ -95,3 +95,19 @@ func TestTheTraceOfARunGoesOnAfterAChangeOfMembers(t *testing.T) {
 	}
 	require.Positive(t, laterEvents)
 }
+
+func TestTheSearchForDeadStatesCountsItsStatesOrShowsTheWayToOne(t *testing.T) {
+	t.Parallel()
+	status, text, _ := program.Do(t, "sim", "progress", "restarts")
+	require.Equal(t, cli.StatusPassed, status)
+	require.Regexp(t, `passed +progress/restarts +core +[0-9,]+ states`, text)
+
+	status, text, _ = program.Do(t, "sim", "progress", "restarts", "--defect", "narrow_repair")
+	require.Equal(t, cli.StatusFailed, status)
+	require.Contains(t, text, "2. r0 and r1 talk")
+	require.Contains(t, text, "viewstamp sim progress restarts --defect narrow_repair")
+
+	status, _, text = program.Do(t, "sim", "progress", "restrats")
+	require.Equal(t, cli.StatusUsage, status)
+	require.Contains(t, text, "restarts")
+}

@@ -65,11 +65,13 @@ func withSummary(c runner.Check, s behave.Summary, leaves []string, folder strin
 	c.Figures["steps"] = float64(lists.Sum(leaves, func(action string) int { return s.Taken[action] }))
 	c.Figures["forbidden_inputs"] = float64(s.Forbidden)
 	c.Seen = map[string]map[string]int{"actions": s.Taken}
-	lines := []string{"the behaviours in " + folder + " are random walks"}
+	c.Figures["distinct_steps"] = float64(s.Covered)
+	lines := []string{"the behaviours in " + folder + " take " + s.Coverage()}
 	remedy := "; raise --steps or --count"
-	if s.Edges > 0 {
-		c.Figures["edges"] = float64(s.Edges)
-		lines[0] = "the behaviours in " + folder + " take every edge of the state graph"
+	if s.IsWhole && s.Covered == s.Known && s.Known > 0 {
+		c.Figures["edges"] = float64(s.Known)
+		lines[0] = fmt.Sprintf("the behaviours in %s take every edge of the state graph: all %d steps",
+			folder, s.Known)
 		remedy = "; the cfg never enables them"
 	}
 	lines = append(lines, "steps by action: "+lists.Join(leaves, ", ", func(action string) string {

@@ -39,6 +39,9 @@ func (r *Replayer) takeOutputs(fields map[string]any) (o outputs) {
 func (r *Replayer) keepOutputs(
 	moves []move, input *steplog.Event, o outputs,
 ) (kept []move, why string, err error) {
+	if slices.Contains(r.Environment, input.Action) {
+		return moves, "", nil
+	}
 	if r.MustRefuse != nil && r.MustRefuse(input.Action) {
 		switch {
 		case o.complaint == "":
@@ -57,6 +60,10 @@ func (r *Replayer) keepOutputs(
 	}
 	var expected []string
 	for _, m := range moves {
+		if m.from == m.to && isEmpty(o.sent) {
+			kept = append(kept, m)
+			continue
+		}
 		fits, gains, err := r.Spec.CompareSent(stepper.Sending{
 			Variable: r.Network, Initial: m.initial, From: m.from, To: m.to, Messages: o.sent,
 		})
@@ -75,7 +82,9 @@ func (r *Replayer) keepOutputs(
 }
 
 func isEmpty(sent any) bool {
-	return slices.Contains([]string{"null", "[]", "{}"}, steplog.Text(sent))
+	list, isList := sent.([]any)
+	links, isObject := sent.(map[string]any)
+	return sent == nil || isList && len(list) == 0 || isObject && len(links) == 0
 }
 
 func (r *Replayer) aboutGains(gains []stepper.Gain) string {
@@ -93,6 +102,11 @@ func (r *Replayer) aboutSent(sent any, expected []string) string {
 		found = steplog.Brief(sent)
 	}
 	expected = expected[:min(len(expected), alternativesMax)]
-	return fmt.Sprintf("the program sent %s, but the spec adds %s", found,
+	text := fmt.Sprintf("the program sent %s, but the spec adds %s", found,
 		strings.Join(expected, ", or "))
+	_, isList := sent.([]any)
+	if isList && !isEmpty(sent) && strings.Contains(expected[0], " to "+r.Network+"[") {
+		text += "; list the messages under the keys of their links"
+	}
+	return text
 }

@@ -192,7 +192,7 @@ func follow(state map[string]any, path []any) (name string, value any) {
 	}
 	for _, part := range path[1:] {
 		value, _ = steplog.Unmarked(value)
-		object, _ := value.(map[string]any)
+		object, _ := steplog.Fields(value)
 		position, isInArray := part.(map[string]any)
 		if !isInArray {
 			name, value = name+"["+steplog.Brief(part)+"]", object[fmt.Sprint(part)]

@@ -173,7 +173,7 @@ func (r outliner) leavesOfNext(next *sany.Node) (leaves []string) {
 // only chooses, so its leaf is Grant. Ask(n) == Send([src |-> n]) is a leaf itself.
 func (r outliner) leavesOf(call *sany.Node, above []*sany.Node, isTop bool) (leaves []string) {
 	callee, itself := r.callee(call), []string{r.tree.Operator(call).Name()}
-	if slices.Contains(above, callee) {
+	if slices.Contains(above, callee) || slices.Contains(r.inputs, itself[0]) {
 		return itself
 	}
 	c := r.choiceOf(callee.Body(), isTop)
@@ -184,6 +184,9 @@ func (r outliner) leavesOf(call *sany.Node, above []*sany.Node, isTop bool) (lea
 		leaves = append(leaves, r.leavesOf(inner, append(above, callee), false)...)
 	}
 	leaves = lists.Unique(leaves)
+	if len(leaves) == 1 && slices.Contains(r.inputs, leaves[0]) {
+		return leaves
+	}
 	if len(leaves) == 0 || len(leaves) == 1 && (!c.binds || r.helpers[leaves[0]]) {
 		return itself
 	}

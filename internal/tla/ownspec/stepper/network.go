@@ -34,6 +34,6 @@ func (s *Stepper) CompareSent(claim Sending) (fits bool, gains []Gain, err error
 	}
 	whole := map[string]any{steplog.WholeKey: claim.Messages}
 	call := steplog.Call{Action: claim.Variable, Args: []any{claim.Initial, claim.To, whole}}
-	err = s.ask(request("sent", claim.From, Query{Call: call}), &answer)
+	err = s.askOnce(request("sent", claim.From, Query{Call: call}), &answer)
 	return answer.Fits, answer.Gains, err
 }

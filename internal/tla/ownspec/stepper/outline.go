@@ -68,7 +68,7 @@ func (o *Outline) Definition(action string) Place {
 
 // ReadOutline has SANY parse a specification. A mistake in a module is a *[tlc.RunError].
 func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, error) {
-	job := tlc.Job{Files: spec.Modules, Module: spec.Module, ClassPath: spec.ClassPath}
+	job := tlc.Job{Files: spec.Modules, Module: spec.Module, ClassPath: spec.ClassPath, Dir: spec.Dir}
 	text, err := tools.Export(ctx, job)
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 		Outline: &Outline{origins: map[string][]origin{}, tree: tree, ownLine: spec.Line},
 		symbols: tree.Symbols(spec.Module), listed: map[string]bool{},
 		passed: map[*sany.Node]*sany.Node{}, starts: map[*sany.Node][]*sany.Node{},
-		replacements: map[string]string{}, entered: map[*sany.Node][]string{},
+		replacements: map[string]string{}, entered: map[*sany.Node][]string{}, inputs: spec.Inputs,
 	}
 	for _, k := range spec.Config.Constants() {
 		r.listed[k.Name] = strings.HasPrefix(k.Value, "{") && strings.Count(k.Value, "{") == 1
@@ -131,6 +131,8 @@ type outliner struct {
 	history map[*sany.Node]bool
 	// helpers has the names of the operators that some leaf calls.
 	helpers map[string]bool
+	// inputs is [Spec.Inputs].
+	inputs []string
 }
 
 // definition returns the definition that a name of the root module stands for.

@@ -19,6 +19,8 @@ import (
 //	l7    a number or a boolean
 //	sn1   a string or a model value; the text is URL-encoded, so it has no space or newline
 //	kn1   the key of an object, which may also stand for a number or a boolean
+//	fId   the field of a struct, which fits a key whatever its case and its underscores
+//	zId   such a field that the function may lack
 //	a2    an array; that many values follow
 //	e2    an array that is marked as a set
 //	t2    an array that is marked as a sequence or a function
@@ -60,6 +62,10 @@ func (k mapKind) appendPattern(words []byte, value any) []byte {
 		}
 	case term.ValueOrText:
 		return k.appendList(words, 'o', []any{value.Value, value.Text})
+	case steplog.Either:
+		return k.appendList(words, 'o', []any{value.First, value.Second})
+	case steplog.Struct:
+		return appendStruct(words, value)
 	case []any:
 		return k.appendList(words, 'a', value)
 	case map[string]any:
@@ -97,6 +103,18 @@ func (k mapKind) appendObject(words []byte, object map[string]any) []byte {
 		}
 	}
 	return k.appendEntries(words, object)
+}
+
+func appendStruct(words []byte, fields steplog.Struct) []byte {
+	words = appendWord(words, byte(allEntries), strconv.Itoa(2*len(fields)))
+	for _, f := range fields {
+		kind := byte('f')
+		if f.IsOptional {
+			kind = 'z'
+		}
+		words = allEntries.appendPattern(appendWord(words, kind, f.Name), f.Value)
+	}
+	return words
 }
 
 func isNoPair(value any) bool {

@@ -36,6 +36,8 @@ type Spec struct {
 	specdir.Folder
 	Module string
 	Config tlccfg.Config
+	// Inputs names actions that [ReadOutline] takes as leaves, even if they choose among others.
+	Inputs []string
 }
 
 // Load reads the files of a specification.

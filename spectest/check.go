@@ -1,0 +1,142 @@
+package spectest
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/behave"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+)
+
+// This file compares the driver and the options with the specification, before the first step.
+
+// actionNames returns the actions that the driver or the options name.
+func (p *program) actionNames() []string {
+	return slices.Concat(slices.Sorted(maps.Keys(p.driver.Actions)), p.options.Untaken)
+}
+
+// environment returns the actions for which no code runs.
+func (p *program) environment() []string {
+	return lists.Filter(p.outline.Leaves, func(name string) bool {
+		return p.driver.Actions[name] == nil
+	})
+}
+
+// mustRefuse reports whether the function of an action can return an error.
+func (p *program) mustRefuse(action string) bool {
+	t := reflect.TypeOf(p.driver.Actions[action])
+	return t != nil && t.NumOut() > 0 && isError(t.Out(t.NumOut()-1))
+}
+
+// check returns all mistakes at once, each on its own line.
+func (p *program) check(spec *stepper.Spec) error {
+	var all []error
+	if p.driver.State == nil {
+		all = append(all, errors.New("Driver.State is nil, expected a function that reports the state"))
+	}
+	unknown := func(where, kind string, names, known []string) {
+		for _, name := range names {
+			if !slices.Contains(known, name) {
+				all = append(all, fmt.Errorf("%s: %q is no %s, %s", where, name, kind,
+					suggest.Hint(name, known)))
+			}
+		}
+	}
+	const action = "action that the next-state relation chooses"
+	o, leaves := p.options, p.outline.Leaves
+	unknown("Options.Network", "variable", strings.Fields(o.Network), p.outline.Variables)
+	unknown("Options.Hidden", "variable", o.Hidden, p.outline.Variables)
+	unknown("Options.Untaken", action, o.Untaken, leaves)
+	named := lists.Filter(slices.Sorted(maps.Keys(p.driver.Actions)), func(name string) bool {
+		return name != steplog.Init
+	})
+	unknown("Driver.Actions", action, named, leaves)
+	if err := behave.CheckAssumed(spec, o.Assume); err != nil {
+		all = append(all, fmt.Errorf("Options.Assume %w", err))
+	}
+	for _, name := range leaves {
+		all = append(all, p.checkAction(name))
+	}
+	if f := p.driver.Actions[steplog.Init]; f != nil {
+		all = append(all, p.checkFunction(steplog.Init, f, 0, true))
+	}
+	return errors.Join(all...) //nolint:forbidigo // A test's log may have several lines.
+}
+
+func (p *program) checkAction(name string) error {
+	parameters, form := p.outline.Actions[name], name
+	if len(parameters) > 0 {
+		form += "(" + strings.Join(parameters, ", ") + ")"
+	}
+	switch f, isGiven := p.driver.Actions[name]; {
+	case f != nil:
+		return p.checkFunction(form, f, len(parameters), len(p.outline.Choices[name]) > 0)
+	case !isGiven && !slices.Contains(p.options.Untaken, name):
+		return fmt.Errorf("Driver.Actions lacks %s; give it a function, or nil if it is a step of the "+
+			"environment", form)
+	}
+	return nil
+}
+
+// checkFunction compares a signature with its action. mayTakeMore allows one further parameter.
+func (p *program) checkFunction(form string, f any, parameters int, mayTakeMore bool) error {
+	t := reflect.TypeOf(f)
+	var problem string
+	switch {
+	case t.Kind() != reflect.Func || t.IsVariadic() || reflect.ValueOf(f).IsNil():
+		problem = "expected a function with a fixed number of parameters, or an untyped nil"
+	case t.NumIn() != parameters && (!mayTakeMore || t.NumIn() != parameters+1):
+		problem = fmt.Sprintf("expected %d parameters", parameters)
+	case t.NumOut() > 2 || t.NumOut() == 2 && (isError(t.Out(0)) || !isError(t.Out(1))):
+		problem = "expected it to return messages, an error, or both in that order"
+	case t.NumOut() > 0 && !isError(t.Out(0)) && p.options.Network == "":
+		problem = "its result stands for sent messages, but Options.Network names no variable"
+	default:
+		problem = aboutTypes(t)
+	}
+	if problem == "" {
+		return nil
+	}
+	return fmt.Errorf("Driver.Actions has a %v for %s; %s", t, form, problem)
+}
+
+// aboutTypes says which parameter or result of a function can hold no value of TLA+, or returns "".
+func aboutTypes(f reflect.Type) string {
+	for _, t := range slices.Concat(slices.Collect(f.Ins()), slices.Collect(f.Outs())) {
+		if err := checkType(t, map[reflect.Type]bool{}); err != nil && !isError(t) {
+			return err.Error()
+		}
+	}
+	return ""
+}
+
+func checkType(t reflect.Type, seen map[reflect.Type]bool) error {
+	if seen[t] || hasOwnEncoding(t) {
+		return nil
+	}
+	seen[t] = true
+	switch kind := t.Kind(); {
+	case slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Array}, kind):
+		return checkType(t.Elem(), seen)
+	case kind == reflect.Map:
+		return multierr.Append(checkType(t.Key(), seen), checkType(t.Elem(), seen))
+	case kind == reflect.Struct && t.NumField() > 0 && len(fieldsOf(t)) == 0:
+		return fmt.Errorf("%v has no exported field", t)
+	case kind == reflect.Struct:
+		return multierr.Combine(lists.Map(fieldsOf(t), func(f field) error {
+			return checkType(t.FieldByIndex(f.index).Type, seen)
+		})...)
+	case kind == reflect.Chan, kind == reflect.Func:
+		return fmt.Errorf("a %v can hold no value of TLA+", t)
+	}
+	return nil
+}

@@ -1,0 +1,248 @@
+package spectest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/behave"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Driver is one fresh instance of the code. [Run] calls its functions one at a time.
+type Driver struct {
+	// Actions has a function for each action among which the next-state relation chooses. It may name
+	// an outer action, such as Receive(m), in place of those that it calls. A nil value marks a step
+	// of the environment, such as the loss of a message, for which no code runs.
+	//
+	// A function has the parameters of its action. One more may follow, a struct or a map with what
+	// the action chooses with \E. The function "Init" is optional, and gets the initial state.
+	//
+	// It may return the messages that it has sent, an error, or both. The messages are a slice or a
+	// single message. If the network has a link for each key, they are a map with such keys.
+	//
+	// A function that can return an error must do so exactly when the specification forbids the step.
+	// Any other function must ignore such a step.
+	Actions map[string]any
+	// State returns a struct or a map with each variable, except for [Options.Network] and
+	// [Options.Hidden]. It may also have definitions without parameters.
+	State func() any
+	// Close ends the instance. It may be nil.
+	Close func()
+}
+
+// Options says how the code relates to the specification, and how far to test. The zero value suits
+// a specification without messages, all of whose variables the code reports.
+type Options struct {
+	// Network is the variable in which the specification keeps messages: a set, a bag or a sequence,
+	// or a function of those. Each function must return what its step adds to that variable.
+	Network string
+	// Hidden lists the variables that the code does not have, such as a history.
+	Hidden []string
+	// Untaken lists the actions that no behaviour needs to take, as when the cfg switches them off.
+	// They need no function.
+	Untaken []string
+	// Assume lists actions, and names in guards, such as a bound of the model. The code need not check
+	// those guards. If an action binds such a name with \E, the code may choose its value.
+	Assume []string
+	// AllowErrors lets a function return an error for an allowed step, for a specification that models
+	// a refusal as a step. The state and the messages must still fit.
+	AllowErrors bool
+
+	// Set overrides constants of the cfg, as in "N=5".
+	Set []string
+	// Module is the root module. It is needed only if the folder does not show it.
+	Module string
+	// Libraries lists further folders and jars with modules. Those in VIEWSTAMP_LIBRARY, and those of
+	// 'viewstamp spec fetch', are used too.
+	Libraries []string
+
+	// Steps is about how many steps of the state graph are all taken, from those nearest to the
+	// initial state on. The default is 1,000. If the graph has more, one random walk for each 20 of
+	// them goes further.
+	Steps int
+	// Seed selects those walks. The same seed gives the same calls.
+	Seed uint64
+	// Timeout is the time for one call of the code, and for one evaluation of the specification. The
+	// default is a minute.
+	Timeout time.Duration
+}
+
+const (
+	defaultSteps   = 1000
+	defaultTimeout = time.Minute
+	stepsPerWalk   = 20
+	// walkLength is that of a walk, and about that of a behaviour through the nearest steps.
+	walkLength = 40
+)
+
+// Run tests code against a specification, which is the path of a cfg, of a module, or of a folder
+// with one cfg. It calls start for each behaviour.
+//
+// It saves a failure in testdata/spectest/NAME, where NAME is that of the test, and first replays
+// the files of that folder. It logs how many steps it has covered.
+func Run(t testing.TB, spec string, start func() Driver, o Options) {
+	t.Helper()
+	report, err := run(t, spec, start, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Log(report)
+}
+
+func run(t testing.TB, path string, start func() Driver, o Options) (report string, err error) {
+	if start == nil || o.Steps < 0 || o.Timeout < 0 {
+		return "", errors.New("expected a function that starts the code, and no negative " +
+			"Options.Steps or Options.Timeout")
+	}
+	o.Steps, o.Timeout = cmp.Or(o.Steps, defaultSteps), cmp.Or(o.Timeout, defaultTimeout)
+	p := &program{start: start, options: o}
+	defer multierr.AppendFunc(&err, p.close)
+	if err := p.guarded(p.restart); err != nil {
+		return "", fmt.Errorf("start the code: %w", withStack(err))
+	}
+	source := stepper.Source{Path: path, Module: o.Module, Set: o.Set, Libraries: o.Libraries}
+	spec, err := source.Load()
+	if err != nil {
+		return "", inGo(err)
+	}
+	tools, err := tlc.Locate(t.Context())
+	if err != nil {
+		return "", fmt.Errorf("%w; the test needs a JDK, and Maven for the first download of TLC", err)
+	}
+	defer tools.PrepareStart(t.Context(), func(what string) { t.Log(what) })
+	tools, release := tools.Shared()
+	defer multierr.AppendFunc(&err, release)
+	if err := spec.Translate(t.Context(), tools); err != nil {
+		return "", inGo(err)
+	}
+	report, err = p.test(t, tools, spec)
+	return spec.Relocate(report), spec.RelocateError(err)
+}
+
+// test checks the driver's names, and then drives the code.
+func (p *program) test(t testing.TB, tools *tlc.Tools, spec *stepper.Spec) (_ string, err error) {
+	spec.Inputs = p.actionNames()
+	if p.outline, err = stepper.ReadOutline(t.Context(), tools, spec); err != nil {
+		return "", inGo(err)
+	}
+	if err := p.check(spec); err != nil {
+		return "", err
+	}
+	o := p.options
+	running, err := stepper.Start(t.Context(), tools, spec, p.outline, max(o.Timeout, defaultTimeout))
+	if err != nil {
+		return "", inGo(err)
+	}
+	defer multierr.AppendFunc(&err, running.Close)
+	running.Remember()
+	s := &session{
+		tally: behave.NewTally(), saved: savedFailures(t.Name(), spec.Module),
+		replayer: &behave.Replayer{
+			Spec: running, Program: p, Assumed: o.Assume, AllowsErrors: o.AllowErrors, Network: o.Network,
+			MustRefuse: p.mustRefuse, Environment: p.environment(), Spell: optionNames.Replace,
+		},
+	}
+	if err := s.replaySaved(t); err != nil {
+		return "", err
+	}
+	summary, err := s.replayer.Generate(behave.Plan{
+		Nearest: o.Steps, Count: o.Steps/stepsPerWalk + 1, Steps: walkLength, Seed: o.Seed,
+		Unwanted: o.Untaken,
+	}, s.replayGenerated)
+	if err != nil {
+		return "", err
+	}
+	return s.conclude(summary, o.Untaken)
+}
+
+// optionNames has the option for each flag that the messages of the commands name.
+var optionNames = strings.NewReplacer(
+	"--assume", "Options.Assume", "--allow-errors", "Options.AllowErrors", "--set", "Options.Set",
+	"--library", "Options.Libraries", "--module", "Options.Module", "--time", "Options.Timeout",
+	"check --spec", "check --spec", "--spec", "spec", "with --cfg", "by its path", "--cfg", "cfg",
+)
+
+// inGo rewords an error about the specification's files, which quotes no value of the code.
+func inGo(err error) error { return errors.New(optionNames.Replace(err.Error())) }
+
+// session replays behaviours, and counts what they have covered.
+type session struct {
+	replayer *behave.Replayer
+	tally    *behave.Tally
+	saved    saved
+	// behaviours counts the generated ones.
+	behaviours int
+}
+
+// replayGenerated returns a failure as an error, after it has saved it.
+func (s *session) replayGenerated(events []*steplog.Event) error {
+	s.behaviours++
+	for i, e := range events {
+		e.File, e.Line = fmt.Sprint("behaviour ", s.behaviours), i+1
+	}
+	found, err := s.replayer.Replay(events, s.tally)
+	if found == nil {
+		return err
+	}
+	failure, text, err := s.shrink(found)
+	if err != nil {
+		return err
+	}
+	path, err := s.saved.add(failure)
+	if err != nil {
+		return fmt.Errorf("%s\nsave the failure: %w", text, err)
+	}
+	return fmt.Errorf("%s\nsaved as %s, which each later run replays first", text, path)
+}
+
+// shrink returns a failure with few inputs, and its report.
+func (s *session) shrink(found *behave.Failure) (*behave.Failure, string, error) {
+	failure, err := s.replayer.Shrink(found)
+	if err != nil {
+		return nil, "", fmt.Errorf("%s: %s\nshrink that failure: %w", found.Last().Label(),
+			found.Summary, err)
+	}
+	headline := failure.Last().Label() + ": " + failure.Summary
+	return failure, strings.Join(append([]string{headline}, failure.Lines(found)...), "\n"), nil
+}
+
+// conclude fails a test that has left a part of the specification out, and else returns its report.
+func (s *session) conclude(summary behave.Summary, mayBeUntaken []string) (string, error) {
+	spec := s.replayer.Spec
+	if summary.Broken != "" {
+		return "", fmt.Errorf("a step of the spec itself breaks %s; 'viewstamp check' shows it",
+			summary.Broken)
+	}
+	untaken := lists.Filter(spec.Leaves, func(action string) bool {
+		return s.tally.Taken[action] == 0 && !slices.Contains(mayBeUntaken, action)
+	})
+	if len(untaken) > 0 {
+		return "", fmt.Errorf("no behaviour takes %s, so that code is not tested; raise the constants "+
+			"or Options.Steps, or name the action in Options.Untaken", strings.Join(untaken, ", "))
+	}
+	ledger := spec.Account(false)
+	if objection := ledger.Objection(); objection != "" {
+		return "", errors.New("no verdict, because " + objection)
+	}
+	if len(s.tally.Reported) == 0 {
+		return "", errors.New("nothing was compared, because the code has reported no variable and " +
+			"sent no message")
+	}
+	lines := []string{fmt.Sprintf("%s: the code follows %s, in %d behaviours with %d forbidden inputs",
+		spec.Module, summary.Coverage(), summary.Behaviours, s.tally.Forbidden)}
+	if s.tally.Skipped > 0 {
+		lines[0] += fmt.Sprintf("; %d inputs were skipped, because only an assumed guard forbids them, "+
+			"or because the code has made another choice", s.tally.Skipped)
+	}
+	return strings.Join(append(lines, ledger.Lines()...), "\n"), nil
+}

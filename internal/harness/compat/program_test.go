@@ -82,10 +82,13 @@ func (p program) copyIn(file string, edit func([]byte) []byte) string {
 	p.t.Helper()
 	content, err := os.ReadFile(file)
 	require.NoError(p.t, err)
+	name := filepath.Base(file)
+	if strings.HasSuffix(name, ".search.zst") { // It is packed only to keep the repository small.
+		name, content = strings.TrimSuffix(name, ".zst"), decompress(p.t, file)
+	}
 	if edit != nil {
 		content = edit(content)
 	}
-	name := filepath.Base(file)
 	require.NoError(p.t, os.WriteFile(filepath.Join(p.dir, name), content, 0o600))
 	return name
 }

@@ -248,11 +248,11 @@ func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 	require.NoError(t, err)
 	forEachRelease(t, func(t *testing.T, release string) {
 		p := newProgram(t)
-		files, err := filepath.Glob(filepath.Join("testdata", release, "searches", "*.search"))
+		files, err := filepath.Glob(filepath.Join("testdata", release, "searches", "*.search*"))
 		require.NoError(t, err)
 		require.NotEmpty(t, files)
 		for _, file := range files {
-			name := strings.TrimSuffix(filepath.Base(file), ".search")
+			name, _, _ := strings.Cut(filepath.Base(file), ".search")
 			cfg, err := manifest.Lookup(name)
 			if deletedCfgs.MatchString(name) {
 				require.ErrorContains(t, err, "unknown cfg")
@@ -270,8 +270,7 @@ func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 					"--resume", saved, "--save", saved+".next"), "distinct"))
 			})
 		}
-		p.copyIn(files[0], nil)
-		assert.NotZero(t, p.run("check", "--cfg", "ci-110", "--resume", filepath.Base(files[0])).status,
+		assert.NotZero(t, p.run("check", "--cfg", "ci-110", "--resume", p.copyIn(files[0], nil)).status,
 			"the negative control: the search of another cfg")
 	})
 }

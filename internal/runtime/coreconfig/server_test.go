@@ -18,9 +18,11 @@ func TestEachOptionOfTheCoreIsTheServersOrChangesNoStep(t *testing.T) {
 		"Gather", // Requests only arrive later.
 		"RecordEvents", "RecordChoices",
 	}
+	optsOut := []string{"AcknowledgeOutOfOrder"} // The server keeps the default.
+	unset := slices.Concat(changesNoStep, optsOut)
 	for field, value := range reflect.ValueOf(Server(vsr.Config{})).Fields() {
 		if value.Kind() == reflect.Bool {
-			assert.NotEqual(t, slices.Contains(changesNoStep, field.Name), value.Bool(), field.Name)
+			assert.NotEqual(t, slices.Contains(unset, field.Name), value.Bool(), field.Name)
 		}
 	}
 }

@@ -114,6 +114,11 @@ FewDamagedVotes == \A v \in Views : Cardinality(DamagedVoters(v)) < ReplicationQ
 \* disks, but none between entering a view and the first vote for that view or a later one.
 NoHastyVote == ~hasty
 
+\* No change of voters is under way while an old copy asks for its view. The copy itself may be of
+\* any epoch.
+RecallsInNewestEpoch ==
+  \A r \in Replicas : IsOldCopy(rep[r]) => \A c \in rep[r].confirmations : c.view >= newest
+
 -----------------------------------------------------------------------------
 Log == Seq([view : Int, change : Int])
 Logs == SUBSET Log
@@ -200,6 +205,7 @@ Roles ==
     /\ R.status = "view_change" => R.view > 0
     /\ R.status = "" => R.view = 0 /\ ~R.untrusted
     /\ R.wiped \/ R.intact # <<>> => R.untrusted
+    /\ IsOldCopy(R) => R.status = "blank" /\ R.wiped /\ R.abstained = 0 /\ R.intact = <<>>
 
 Pendings ==
   \A r \in Replicas :
@@ -221,7 +227,8 @@ Pendings ==
 Answers ==
   \A r \in Replicas :
     /\ \A a \in rep[r].answers : rep[r].status = "recovering" /\ Primary(a.view) # r
-    /\ \A c \in rep[r].confirmations : c.from \in Voters(c.view) /\ c.from # r
+    /\ \A c \in rep[r].confirmations :
+         c.from # r /\ (c.from \in Voters(c.view) \/ IsOldCopy(rep[r]))
 
 Undamaged == \A r \in Replicas \ damaged : AreHarmless(rep[r].faults)
 
@@ -483,7 +490,7 @@ StartsKeep == \A v \in chosen : Covers(start[v], v)
 
 \* The log of view v has the committed change of voters.
 Ended(v) == Over(v) /\ ending[v].op <= Known(v)
-Confirms(R, q, v) == \/ [from |-> q, view |-> v] \in R.confirmations
+Confirms(R, q, v) == \/ \E c \in R.confirmations : c.from = q /\ c.view <= v
                      \/ q = Primary(v) /\ \E a \in R.answers : a.view = v
 \* A view-change quorum has acted in later views than v, and each member passes a test.
 Abandoned(v, Passes(_)) ==

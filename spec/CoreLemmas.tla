@@ -202,7 +202,13 @@ FencesHold ==
       v >= rep[r].abstained /\ ~Fenced(r, v)
 FencesHoldUses ==
   /\ Trees /\ "Has" /\ "MayRecover" /\ "Fenced" /\ VotersOverlap
-  /\ PrimaryVotes /\ Answers /\ BornLater /\ Starts /\ EpochOpens /\ EndedViewsEnd
+  /\ Roles /\ PrimaryVotes /\ Answers /\ BornLater /\ Starts /\ EpochOpens /\ EndedViewsEnd
+
+RecallsHold ==
+  \A r \in Replicas, v \in Views : IsOldCopy(rep[r]) /\ KnowsView(rep[r], v) => ~Fenced(r, v)
+RecallsHoldUses ==
+  /\ "KnowsView" /\ "Fenced" /\ "ViewChangeQuorum" /\ "ReplicationQuorum" /\ VotersOverlap
+  /\ PrimaryVotes /\ RecallsInNewestEpoch
 
 OpeningCloses == \A v \in Views : v < newest => Closed(v)
 OpeningClosesUses ==
@@ -509,7 +515,7 @@ Lemmas ==
   /\ OpeningsHaveFinals /\ OpeningKeeps /\ StartsHaveOpening /\ ViewsKeep /\ StartsHaveKnown
   /\ TipsHaveKnown /\ TipsAgree /\ HeadersAreTrue /\ KnownFits /\ UnstartedKnowNothing
   /\ PrimaryHasKnown /\ ProtectedAgree /\ PrefixesAreSent /\ CommittedAreSent /\ CopiesAreSent
-  /\ PendingsHaveCommits /\ PendingsAgree /\ PendingsKeep /\ EndedViewsEnd /\ FencesHold
+  /\ PendingsHaveCommits /\ PendingsAgree /\ PendingsKeep /\ EndedViewsEnd /\ FencesHold /\ RecallsHold
   /\ OpeningCloses /\ QuorumsMeet /\ SomeAreWhole /\ AllVotesProve /\ SomeVoteHas /\ WinnerIsLatest
   /\ WinnerIsCopy /\ WinnerCovers /\ CoversKnown /\ AttachedExtends /\ NoneIsAhead
   /\ ContinuedCovers /\ NeverDropped /\ OpeningIsChange /\ OpeningsAreLast /\ ChangeIsOpening

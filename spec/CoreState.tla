@@ -45,7 +45,8 @@ FaultNames ==
     "cache",    \* Loss of the page cache: prepares, and only if Replicated.
     "snapshot", \* Corruption of a snapshot: the checkpoint.
     "read",     \* A failed read: a body, until the next boot.
-    "disk" }    \* A replaced disk: everything.
+    "disk",     \* A replaced disk: everything.
+    "copy" }    \* An old copy of the disk, which the replica notices: any later state.
 
 ASSUME /\ N \in 1..7 /\ Founders \in 1..N /\ Leavers \in 0..N-1 /\ MaxEpoch \in Nat
        /\ Faults \subseteq FaultNames /\ Bugs \subseteq BugNames
@@ -98,7 +99,7 @@ NewReplica ==
    voted |-> FALSE,
    merged |-> <<>>,       \* <<>>, or a primary-elect's <<[log, base, commit, open]>>.
    answers |-> {},        \* [view, op]: a primary got a probe of this boot after sending op.
-   confirmations |-> {},  \* [from, view]: sent to this boot of a wiped replica.
+   confirmations |-> {},  \* [from, view]: sent to this boot of a wiped replica or an old copy.
    abstained |-> 0,       \* The highest view in which this boot has abstained.
    faults |-> {},         \* The faults that no boot has accounted for yet.
    exposed |-> {},        \* Ghost, if Exact: the entries that a fault can have destroyed.

@@ -23,6 +23,9 @@ const (
 	FaultRead = "read"
 	// FaultDisk is the replacement of the disk with an empty one.
 	FaultDisk = "disk"
+	// FaultCopy is the replacement of the disk with an old copy of itself, which the node notices
+	// before it takes part. Each boot of a directory that is marked as an old copy needs this fault.
+	FaultCopy = "copy"
 )
 
 // Choices records the decisions of a replica that an event's other fields do not determine, so that

@@ -118,7 +118,11 @@ var faultDisjuncts = []disjunct{
 	{Damage, "snapshot", func(t *transition) bool { return t.Fault == FaultSnapshot }},
 	{Damage, "read", func(t *transition) bool { return t.Fault == FaultRead }},
 	{Create, "born", func(t *transition) bool { return t.Born != 0 }},
-	{Restart, "pending_view", func(t *transition) bool { return t.Report.View > t.before.View }},
+	{Wipe, "copy", func(t *transition) bool { return t.Fault == FaultCopy }},
+	{Restart, "recalled", func(t *transition) bool { return t.before.IsOldCopy() && !t.Report.Wiped }},
+	{Restart, "pending_view", func(t *transition) bool {
+		return t.Report.View > t.before.View && !t.recalls(t.before, t.Report)
+	}},
 	{Restart, "lower_view", func(t *transition) bool { return t.Report.View < t.before.View }},
 	{Restart, "lower_checkpoint", func(t *transition) bool {
 		return t.Report.Checkpoint.Len() < t.before.Checkpoint
@@ -129,7 +133,8 @@ var faultDisjuncts = []disjunct{
 	{Restart, "pending_log", func(t *transition) bool { return t.findsPending(t.before, t.Report) }},
 	{Restart, "appended", func(t *transition) bool {
 		was := t.before
-		return was.keepsLog(was.LogView, was.Log, t.Report) && t.Report.Log != was.Log
+		return was.keepsLog(was.LogView, was.Log, t.Report) && t.Report.Log != was.Log &&
+			!was.IsOldCopy()
 	}},
 	{Restart, "regains_trust", func(t *transition) bool { return t.regainsTrust(t.before, t.Report) }},
 	{Restart, "shorter_log", func(t *transition) bool {

@@ -30,9 +30,10 @@ type Config struct {
 }
 
 // faultNames has the name of each bit of [core.Faults].
-var faultNames = []string{"log", "cache", "snapshot", "read"}
+var faultNames = []string{"log", "cache", "snapshot", "read", faultCopy}
 
-const faultDisk = "disk"
+// faultDisk and faultCopy are the two faults of [core.Wipe].
+const faultDisk, faultCopy = "disk", "copy"
 
 // Validate returns an error for the first constant that the model does not support.
 func (c Config) Validate() error {
@@ -125,7 +126,7 @@ func Model(c Config) explore.Model[State, Action] {
 		Voters: map[core.View]core.Replicas{},
 		Bugs:   scaffold.Switches[core.Bugs](c.Bugs), Exact: c.Exact,
 		Seals: c.Seals, Upgrades: c.Upgrades, HiddenDamage: c.HiddenDamage,
-		FormerCheckpoints: c.FormerCheckpoints,
+		FormerCheckpoints: c.FormerCheckpoints, Copies: slices.Contains(c.Faults, faultCopy),
 	}
 	alternating := [2]core.Replicas{1<<c.Founders - 1, 1<<c.N - 1<<c.Leavers}
 	for epoch := range view(c.MaxEpoch + 1) {

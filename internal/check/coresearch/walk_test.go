@@ -12,7 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/core"
 )
 
-var allFaults = []string{"log", "cache", "snapshot", "read", "disk"}
+var allFaults = []string{"log", "cache", "snapshot", "read", "disk", "copy"}
 
 // largeBounds have all features at once, which no search can finish.
 func largeBounds() []Config {

@@ -42,6 +42,8 @@ type Checker struct {
 	struck bool
 	// exact is set if that first fault had choices, so that each fault names what it can destroy.
 	exact bool
+	// hasCopies is set once the trace has had an old copy.
+	hasCopies bool
 	// founders are the voters of epoch 0, or none if the header does not know them.
 	founders core.Replicas
 	// groups has each group that has had an event, by its ID.
@@ -147,6 +149,9 @@ func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 		c.booted(g, e)
 	}
 	wrong = g.check(e, &c.step)
+	if g.Copies {
+		g.reportViews()
+	}
 	g.forget(c.Margin)
 	return wrong, true
 }
@@ -173,6 +178,7 @@ func (c *Checker) group(e *traces.Event) *group {
 		config := &core.Config{
 			Replicated: e.Choices.Replicated, Born: e.Choices.Born, Exact: c.exact,
 			Seals: true, Upgrades: true, HiddenDamage: true, FormerCheckpoints: true,
+			Copies:    c.hasCopies,
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[core.View]core.Replicas{0: c.founders},
 		}

@@ -19,7 +19,7 @@ import (
 func (c *Checker) Clone() *Checker {
 	clone := &Checker{
 		Margin: c.Margin, founders: c.founders, nodes: c.nodes, groups: map[string]*group{},
-		struck: c.struck, exact: c.exact,
+		struck: c.struck, exact: c.exact, hasCopies: c.hasCopies,
 	}
 	for id, g := range c.groups {
 		copied, config := *g, *g.Config

@@ -16,8 +16,8 @@ import (
 // group 2 and the prepare of op 7, and the validator rejects that boot. A trace whose first fault
 // has choices is validated with the constant Exact.
 
-// faults has the specification's fault for each name in a trace. A lost disk is a step of its own,
-// Wipe.
+// faults has the specification's fault for each name in a trace. A lost disk and an old copy are
+// a step of their own, Wipe.
 var faults = map[string]core.Faults{
 	traces.FaultLog: core.FaultLog, traces.FaultCache: core.FaultCache,
 	traces.FaultSnapshot: core.FaultSnapshot, traces.FaultRead: core.FaultRead,
@@ -37,8 +37,10 @@ type lateFaults struct {
 // inject applies a fault to the replica that it names, or else to every replica of its node.
 func (c *Checker) inject(e *traces.Event) string {
 	fault, known := faults[e.Args.Reason]
-	if !known && e.Args.Reason != traces.FaultDisk {
-		return fmt.Sprintf("the fault %q is none of log, cache, snapshot, read and disk", e.Args.Reason)
+	isCopy := e.Args.Reason == traces.FaultCopy
+	if !known && !isCopy && e.Args.Reason != traces.FaultDisk {
+		return fmt.Sprintf("the fault %q is none of log, cache, snapshot, read, disk and copy",
+			e.Args.Reason)
 	}
 	if !c.struck {
 		c.struck, c.exact = true, e.Choices != nil
@@ -50,14 +52,39 @@ func (c *Checker) inject(e *traces.Event) string {
 		return c.injectInGroup(e, fault)
 	}
 	c.nodes[e.Replica].faults |= fault
+	c.hasCopies = c.hasCopies || isCopy
 	for _, g := range c.groups {
-		if known {
+		switch {
+		case known:
 			g.damageAll(e.Replica, fault)
-		} else {
+		case isCopy:
+			g.Copies = true
+			g.apply(&core.Step{Kind: core.Wipe, Replica: e.Replica, Fault: core.FaultCopy})
+			g.reportViews()
+		default:
 			g.apply(&core.Step{Kind: core.Wipe, Replica: e.Replica})
 		}
 	}
 	return ""
+}
+
+// reportViews lets each replica that has forgotten nothing report its view to each old copy. A trace
+// has no event for that, so the step is taken at the earliest moment. A real report comes later, and
+// has the same view or a higher one. The boot of a copy is therefore rejected only if no reports can
+// justify its view.
+func (g *group) reportViews() {
+	for to := range g.Replicas {
+		asker := &g.Replicas[to]
+		for from := 0; asker.IsOldCopy() && from < len(g.Replicas); from++ {
+			r := &g.Replicas[from]
+			hasReported := slices.ContainsFunc(asker.Confirmations, func(c core.Confirmation) bool {
+				return c.From == from && c.View <= r.Promised
+			})
+			if !hasReported && !r.Wiped {
+				g.apply(&core.Step{Kind: core.ConfirmToWiped, Replica: from, Peer: to})
+			}
+		}
+	}
 }
 
 // injectInGroup applies a fault that names its group and the prepares that it can destroy. It skips

@@ -25,7 +25,7 @@ type encoder struct {
 const absent = core.ReplicasMax
 
 // faultNames has the name of each bit of [core.Faults].
-var faultNames = []string{"log", "cache", "snapshot", "read"}
+var faultNames = []string{"log", "cache", "snapshot", "read", "copy"}
 
 func field(name string, v eval.Value) eval.Field { return eval.Field{Name: name, Value: v} }
 
@@ -243,6 +243,8 @@ func (c *encoder) choices(s *core.State, step *core.Step) eval.Choices {
 		chosen["n"] = eval.Int(min(step.Reads, len(s.In(view).Reads)))
 	case core.Damage:
 		chosen["f"], chosen["named"] = c.faults(step.Fault)[0], c.entries(step.Named)
+	case core.Wipe:
+		chosen["f"] = append(c.faults(step.Fault), c.String("disk"))[0]
 	case core.Merge:
 		votes := s.Ballot(view, step.Quorum, step.Blank)
 		if len(votes) < step.Quorum.Count() {

@@ -135,12 +135,13 @@ func (t *trial) begin() error {
 
 func (t *trial) giveConstants() {
 	c, unbounded := t.model.Config, eval.Int(1<<29)
+	faults := lists.Filter(faultNames, func(name string) bool { return c.Copies || name != "copy" })
 	for name, value := range map[string]eval.Value{
 		"N": eval.Int(absent + 1), "Born": t.view(c.Born), "LastView": eval.Int(len(t.views) - 1),
 		"Replicated": eval.Bool(c.Replicated), "Checkpoints": eval.True, "Exact": eval.Bool(c.Exact),
 		"Seals": eval.Bool(c.Seals), "Upgrades": eval.Bool(c.Upgrades), "Bugs": t.Set(),
 		"HiddenDamage": eval.Bool(c.HiddenDamage), "FormerCheckpoints": eval.Bool(c.FormerCheckpoints),
-		"Faults":     t.Set(append(lists.Map(faultNames, t.String), t.String("disk"))...),
+		"Faults":     t.Set(append(lists.Map(faults, t.String), t.String("disk"))...),
 		"MaxRequest": unbounded, "MaxRead": unbounded, "MaxRestart": unbounded,
 		"MaxFault": unbounded, "MaxVictim": unbounded,
 		// Only the definitions that are replaced below read these.

@@ -130,7 +130,7 @@ func argsOf(before *core.State, step *Taken) traces.Args {
 		args.To = &step.Peer
 	case core.Abstain:
 		args.View = step.View
-	case core.Damage:
+	case core.Damage, core.Wipe:
 		args.Reason = faultNames[step.Fault]
 	}
 	return args
@@ -139,6 +139,7 @@ func argsOf(before *core.State, step *Taken) traces.Args {
 var faultNames = map[core.Faults]string{
 	core.FaultLog: traces.FaultLog, core.FaultCache: traces.FaultCache,
 	core.FaultSnapshot: traces.FaultSnapshot, core.FaultRead: traces.FaultRead,
+	core.FaultCopy: traces.FaultCopy,
 }
 
 // FaultName returns the name that a trace gives one fault.

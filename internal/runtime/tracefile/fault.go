@@ -20,6 +20,7 @@ import (
 func Faults() []string {
 	return []string{
 		traces.FaultCache, traces.FaultLog, traces.FaultSnapshot, traces.FaultRead, traces.FaultDisk,
+		traces.FaultCopy,
 	}
 }
 

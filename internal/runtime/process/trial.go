@@ -66,7 +66,7 @@ func (p *Process) refusal(ctx context.Context, with credentials, address string)
 		Cluster: wire.ClusterIDOf(p.config.Identity.Cluster), LevelMax: groups.LevelMax,
 		Key: with.keys[0], AcceptedKey: with.keys[1],
 		ClientTLS: with.tls, AllowsPlaintext: p.AllowsPlaintext,
-	}, address)
+	}, address, func() {})
 	_, isUnverified := errors.AsType[*tls.CertificateVerificationError](err)
 	alert, isNetwork := errors.AsType[*net.OpError](err)
 	refused, isRefused := errors.AsType[*transport.HandshakeError](err)

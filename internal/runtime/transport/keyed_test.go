@@ -126,7 +126,7 @@ func TestOnlyANodeThatAuthenticatesTakesAPeerFromAnotherMachine(t *testing.T) {
 			mesh.Key, mesh.ServerTLS, mesh.ClientTLS = []byte(c.key), c.tls, c.tls
 		})[0]
 		_, err := transport.FetchListing(t.Context(),
-			transport.MeshConfig{Key: []byte(c.key), ClientTLS: c.tls}, sole.address)
+			transport.MeshConfig{Key: []byte(c.key), ClientTLS: c.tls}, sole.address, func() {})
 		if c.takes {
 			require.NoError(t, err, name)
 		} else {
@@ -193,6 +193,6 @@ func TestAPeerWithATooOldHandshakeIsRefused(t *testing.T) {
 		c.Listener = &tap{Listener: c.Listener, edit: func(hello []byte) { hello[31] = 2 }}
 	})
 	_, err := transport.FetchListing(t.Context(), transport.MeshConfig{Cluster: cluster},
-		peers[1].address)
+		peers[1].address, func() {})
 	require.ErrorContains(t, err, "stop all nodes to upgrade them")
 }

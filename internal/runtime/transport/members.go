@@ -131,12 +131,12 @@ func (m *Mesh) exchangeLists(conn net.Conn, peer hello, dialed bool) (admission.
 
 // FetchListing asks the node at an address for its member list, and for the members that it
 // reaches. The configuration needs only the keys, the settings for TLS, and LevelMax. Cluster may
-// be zero if it is unknown.
+// be zero if it is unknown. accepted is called once the node's machine has accepted the connection.
 func FetchListing(
-	ctx context.Context, config MeshConfig, address string,
+	ctx context.Context, config MeshConfig, address string, accepted func(),
 ) (listing admission.Listing, err error) {
 	config.Limits = config.Limits.withDefaults()
-	conn, err := config.dial(ctx, address)
+	conn, err := config.dial(ctx, address, accepted)
 	if err != nil {
 		return listing, err
 	}

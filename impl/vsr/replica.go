@@ -156,6 +156,8 @@ func (r *Replica) dispatch(in Input) { //nolint:funlen // One switch must list e
 		r.onExpire(in)
 	case ReadRequest:
 		r.onReadRequest(in)
+	case Recall:
+		r.onRecall(in)
 	case LeaveView:
 		r.startViewChange()
 	case EnablePreVote:

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"math"
+	"path"
 
 	"go.uber.org/multierr"
 )
@@ -53,4 +54,19 @@ func RemoveIfExists(disk Disk, name string) error {
 		return err
 	}
 	return nil
+}
+
+// ReplaceFile durably gives a file new content, so that a crash leaves either the old or the new.
+func ReplaceFile(disk Disk, name string, content []byte) error {
+	temporary := name + ".tmp"
+	if err := RemoveIfExists(disk, temporary); err != nil {
+		return err
+	}
+	if err := WriteFile(disk, temporary, content); err != nil {
+		return err
+	}
+	if err := disk.Rename(temporary, name); err != nil {
+		return err
+	}
+	return disk.SyncDir(path.Dir(name))
 }

@@ -50,7 +50,7 @@ func TestAVariableSetsSkipSync(t *testing.T) {
 	assert.True(t, config.Storage.SkipSync)
 }
 
-func TestASingleNodeRefusesALostEndOfItsLogAndInspectAgrees(t *testing.T) {
+func TestASingleNodeRefusesALostWritesOfItsLogAndInspectAgrees(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
 	c := p.startWithTopic("s", "persisted")

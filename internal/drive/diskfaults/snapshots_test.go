@@ -87,9 +87,12 @@ func TestTheTextRejectsAGroupThatStartsBeforeItsReference(t *testing.T) {
 	start := from + slices.IndexFunc(r.events[from:], func(e diskeval.Event) bool {
 		return e.Core != nil && e.Group == busy && e.Core.Status == vsr.StatusRecovering
 	})
-	reference := r.events[start-1]
-	require.Equal(t, len(diskimage.Superblocks), reference.Write.Copy)
-	r.events[start-1], r.events[start] = r.events[start], reference
+	reference := start - 1
+	for r.events[reference].Write == nil { // The other groups start meanwhile.
+		reference--
+	}
+	require.Equal(t, len(diskimage.Superblocks), r.events[reference].Write.Copy)
+	r.events[reference], r.events[start] = r.events[start], r.events[reference]
 	_, err := judge.Follow(r.prepares, r.events, busy)
 	assert.ErrorContains(t, err, "but the superblock refers to")
 }

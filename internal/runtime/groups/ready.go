@@ -12,7 +12,8 @@ type Unready string
 // The reasons. A replica reports the first one that applies.
 const (
 	UnreadyHalted     Unready = "halted"      // The group went on without an op that it has executed.
-	UnreadyLostWrites Unready = "lost_writes" // The WAL of each voter has lost its end.
+	UnreadyLostWrites Unready = "lost_writes" // The WAL of each voter has lost synced writes.
+	UnreadyOldCopy    Unready = "old_copy"    // Its directory is an old copy, and not repaired yet.
 	UnreadyCorrupt    Unready = "corrupt"     // A segment or the snapshot is not repaired yet.
 	UnreadyPassedOver Unready = "passed_over" // Its node refuses clients; other nodes serve them.
 	UnreadyNoPrimary  Unready = "no_primary"  // It reaches no primary, or as primary no quorum.
@@ -29,8 +30,10 @@ func (g *Group) Unready() Unready {
 	switch {
 	case progress.Halted:
 		return UnreadyHalted
-	case g.allHaveLostEnd():
+	case g.allHaveLostWrites():
 		return UnreadyLostWrites
+	case g.awaitsRepair(), g.id == First && g.node.IsOldCopy():
+		return UnreadyOldCopy
 	case progress.Corrupt:
 		return UnreadyCorrupt
 	case g.node.PassedOver(g.node.config.Replica):

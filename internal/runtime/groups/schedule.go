@@ -40,11 +40,12 @@ type Schedule struct {
 // conditions are the node-wide values whose change makes a schedule check all its groups. up has
 // the nodes that are up, and candidates those that may lead. demands counts the WAL's requests for
 // checkpoints. rebalances rises whenever it is time to move primaries to their preferred nodes.
-// list is the member list.
+// list is the member list, and repair is set on an old copy of the directory.
 type conditions struct {
 	up, candidates      detector.Nodes
 	demands, rebalances uint64
 	list                *members.List
+	repair              *repair
 }
 
 // Add schedules a group that the shard has adopted, until that group is closed.
@@ -130,6 +131,7 @@ func (s *Schedule) review(n *Node) {
 	candidates, _ := n.candidates(list.Target().Voters)
 	now := conditions{
 		n.peers.Verdict().Up, candidates, n.storage.Demands(), n.peers.rebalances.Load(), list,
+		n.repair.Load(),
 	}
 	if now == s.seen && !s.stale {
 		return

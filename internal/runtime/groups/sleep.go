@@ -90,6 +90,8 @@ func (g *Group) maySleep() bool {
 	// A request is unanswered, the service has work, or a change of members is due.
 	case len(g.pending) > 0, len(g.submissions) > 0, g.service.Busy(), g.changeIsDue():
 		return false
+	case g.awaitsRepair():
+		return false
 	}
 	return g.host.Idle()
 }

@@ -181,7 +181,7 @@ func (g *Group) steer(standing vsr.Standing) {
 	t.stranded.Store(overdue && !g.node.Reaches(standing.Primary))
 	// The view of a replica that has just restarted may be old, so it first waits one heartbeat period
 	// for an answer to its recovery probe.
-	probing := recovering && g.ticks <= uint64(g.timers.CommitTicks)
+	probing := recovering && (g.host.Held() || g.ticks-g.releasedAt <= uint64(g.timers.CommitTicks))
 	if leaves && quorum && !probing && !standing.Wiped && !g.host.Halted() {
 		if standing.View < t.view || standing.Leads && g.node.peers.leaving.Load() {
 			t.planned = false

@@ -57,6 +57,8 @@ type Config struct {
 	// down. The replica then reports [Progress].Unconfirmed until its peers have told it how far the
 	// group has come.
 	Confirm bool
+	// Held makes the host wait for [Host.Release] or [Host.Recall] before its core takes a step.
+	Held bool
 	// Grows reports whether an operation adds data, so that it is refused when disk [Space] is not
 	// ample. If Grows is nil, no operation is refused for that reason.
 	Grows func(wire.Operation) bool

@@ -52,11 +52,7 @@ func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {
 		s.gone[id] = deletion{owner: owner, op: op}
 	}
 	s.mu.Unlock()
-	s.walQueue.mu.Lock()
-	defer s.walQueue.mu.Unlock()
-	// Let the WAL's queue check whether the deletion allows it to release files.
-	s.walQueue.mayRelease = true
-	wake.Up(s.walQueue.wake)
+	s.walQueue.allowRelease()
 }
 
 // Unclaimed lists the unclaimed groups in ascending order: those with data on the disk that have no
@@ -223,8 +219,7 @@ func (l *stateQueue) sweepLater(groups []wire.GroupID) {
 func (s *Storage) removeAll(directory string) error {
 	names, err := s.disk.List(directory)
 	names = slices.DeleteFunc(names, func(name string) bool {
-		file := path.Join(directory, name)
-		return file == witness.Path || file == witness.BeginningPath || file == witness.UnrepairedPath
+		return witness.Owns(path.Join(directory, name))
 	})
 	if err != nil || len(names) == 0 {
 		return err

@@ -99,7 +99,7 @@ func TestALogThatHasLostItsEndIsUntrusted(t *testing.T) {
 }
 
 // R15: the witness is in the page cache alone when the boot reads it.
-func TestALostEndIsStillKnownAfterAPowerLossInTheBoot(t *testing.T) {
+func TestALostWritesIsStillKnownAfterAPowerLossInTheBoot(t *testing.T) {
 	t.Parallel()
 	c := newPartitions(t, 1000, func(*replica.Options) {})
 	c.send(5)

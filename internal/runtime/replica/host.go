@@ -55,9 +55,9 @@ type Host struct {
 	incoming    *incoming
 	pins        []*pin
 	holders     holders
-	// lostEnd is set if a boot has found that synced writes are missing from the end of the WAL. It
-	// stays set until a peer has repaired this group's log (lost_end.go).
-	lostEnd bool
+	// lostWrites is set if a boot has found that synced writes are missing from the WAL. It stays
+	// set until a peer has repaired this group's log (lost_writes.go).
+	lostWrites bool
 	// readFailed reports that a stored op could not be read in this boot.
 	readFailed bool
 	// served has the tick at which each large prepare was last sent to a peer for repair, so that it
@@ -87,8 +87,10 @@ type Host struct {
 
 	// phase says whether the host takes part in its group.
 	phase phase
-	// pendingStart is the unfinished work of a boot that waits for disk space (start.go).
+	// pendingStart is the unfinished work of a boot (start.go).
 	pendingStart pendingStart
+	// recalls counts the restarts of the core within this boot (hold.go).
+	recalls uint64
 	// wake is set while the host sleeps and gets no ticks. The host calls it to get ticks again
 	// (idle.go).
 	wake func()
@@ -149,7 +151,7 @@ func NewHost(
 		config: config, storage: storage, group: group, clock: clock, network: network,
 		sessions: statemachine.NewSessions(machine, config.Sessions), discarded: boot.Discarded,
 		served: map[served]int{}, bodies: bodies{storage: storage},
-		lostEnd: storage.unrepaired.has(config.Group),
+		lostWrites: storage.unrepaired.has(config.Group),
 	}
 	if err := h.restore(&boot); err != nil {
 		storage.forget(config.Group)
@@ -191,12 +193,16 @@ func (h *Host) Tick() {
 		h.tickStart()
 		return
 	}
+	if h.Held() {
+		h.tickHold()
+		return
+	}
 	h.replaying = false
 	if h.stashed > 0 {
 		h.trimStash(h.storage.options.PrepareBytes / 2)
 	}
 	h.tickCheckpoints()
-	h.tickLostEnd()
+	h.tickLostWrites()
 	if h.phase.is(halted) {
 		return
 	}
@@ -322,9 +328,6 @@ func (h *Host) canExecute() bool {
 // Group returns the host's group.
 func (h *Host) Group() wire.GroupID { return h.config.Group }
 
-// Standing returns the replica's status summary.
-func (h *Host) Standing() vsr.Standing { return h.core.Standing() }
-
 // Doubts reports whether the log may lack acknowledged ops. It is also true if the log has a
 // corrupt op, or lacks the body of an op that this replica may have acknowledged.
 func (h *Host) Doubts() bool { return h.core.Doubts() }
@@ -333,7 +336,12 @@ func (h *Host) Doubts() bool { return h.core.Doubts() }
 func (h *Host) Wiped() bool { return h.core.Wiped() }
 
 // Stop returns the reason why the core is not executing further ops.
-func (h *Host) Stop() vsr.StopReason { return h.core.Stop() }
+func (h *Host) Stop() vsr.StopReason {
+	if h.Held() {
+		return vsr.StopNotNormal
+	}
+	return h.core.Stop()
+}
 
 // Lacks returns an op whose body this primary-elect needs to start its view, or 0; see
 // [vsr.Replica.Lacks].
@@ -411,11 +419,11 @@ func (h *Host) run() {
 }
 
 // apply steps the core once, and carries out its output. In two cases the core does not get the
-// input now. The boot may still wait for disk space (start.go). Or the input reports a checkpoint,
+// input now. The boot may be unfinished (start.go). Or the input reports a checkpoint,
 // and a lagging peer still needs the log that the core would release (retain.go).
 func (h *Host) apply(in vsr.Input) {
 	h.wakeIfAsleep()
-	if h.phase.is(waiting) {
+	if h.phase.is(booting) {
 		h.holdBack(in)
 		return
 	}

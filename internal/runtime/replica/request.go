@@ -40,7 +40,7 @@ func Refusals() []Refusal { return lists.Span(RefuseNotPrimary, refusalCount-1) 
 // if the same request is in flight, or if the client table cannot answer yet; the client then
 // retries. The host keeps the body, so the caller must not change it.
 func (h *Host) Request(m *wire.Request) {
-	summary := h.core.Standing()
+	summary := h.Standing()
 	h.noteView(summary.View)
 	var answer clienttable.Answer
 	switch {

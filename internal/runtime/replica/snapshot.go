@@ -181,6 +181,9 @@ func (s *Storage) releasePause(gained int) int {
 // A WAL with a damaged file frees its oldest files in the same way, until that file is gone. Each
 // later boot would otherwise distrust all logs again, long after their repair (R15).
 func (s *Storage) releaseLog() error {
+	if s.awaitsMissingFiles() {
+		return nil
+	}
 	s.mu.Lock()
 	untroubled := !s.log.Pressed() && !s.walQueue.pressed.Load() && !s.log.ShowsDamage()
 	if s.log.Files() == 1 && len(s.gone) == 0 && untroubled {

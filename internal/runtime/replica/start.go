@@ -22,9 +22,10 @@ import (
 // free space. The replica then waits, and sends, writes and releases nothing (Disk!Drop). It counts
 // as short of space (no_room.go).
 
-// pendingStart is a host's state while its boot waits for space.
+// pendingStart is a host's state while its boot waits for space, or is held (hold.go).
 type pendingStart struct {
-	// job writes the boot's snapshot again, and then its reference.
+	// job writes the boot's snapshot again, and then its reference. It is nil if the boot has found a
+	// reference.
 	job *checkpointJob
 	// queued is set once the storage has the job.
 	queued bool
@@ -64,35 +65,57 @@ func (s *Storage) recoverSnapshot(g *group) (found checkpoint.Recovered, full bo
 //
 // Source: R17; Disk!WriteReference, Disk!Serve.
 func (h *Host) start(boot *Boot) error {
+	h.phase |= booting
+	if h.config.Held {
+		h.Hold()
+	}
 	if h.group.unreferenced == 0 || boot.Recovered.Wiped {
-		h.report(h.core.BootEvents())
+		h.finishBoot(nil)
 		return nil
 	}
-	h.group.unreferenced = 0 // startReferenced, and not the state queue, will release the log.
+	h.group.unreferenced = 0 // finishBoot, and not the state queue, will release the log.
 	job := &checkpointJob{
 		group: h.group, snapshot: *boot.Snapshot, id: h.group.state.Checkpoint, ofBoot: true,
 	}
+	h.pendingStart.job = job
 	if !boot.diskFull {
 		switch err := h.storage.refer(job); {
 		case err == nil:
-			h.startReferenced()
+			h.finishBoot(nil)
 			return nil
 		case !isFull(err):
 			return err
 		}
 	}
-	h.phase, h.pendingStart = h.phase|waiting, pendingStart{job: job}
+	h.phase |= waiting
 	h.beginShortage(job.snapshot.Prepare.Op)
 	h.config.Log.Warn("the disk is full; this replica waits for space to finish its last checkpoint",
 		"group", h.config.Group, "op", job.snapshot.Prepare.Op)
 	return nil
 }
 
-// startReferenced ends a boot that has written its reference. It reports the boot before the WAL
-// may release the snapshot's ops, because a trace could not otherwise explain their absence.
-func (h *Host) startReferenced() {
-	h.report(h.core.BootEvents())
-	h.storage.release(h.group, h.checkpoints.prepare.Op)
+// finishBoot lets the core take steps, unless the boot must still wait or has ended before. The core
+// of an old copy begins with recall, whose event replaces those of the boot.
+//
+// If the boot has written a reference, finishBoot reports the boot before the WAL may release the
+// snapshot's ops. A trace could not otherwise explain their absence.
+func (h *Host) finishBoot(recall *vsr.Recall) {
+	if !h.phase.is(booting) || h.phase.is(waiting|held) {
+		return
+	}
+	pending := h.pendingStart
+	h.phase, h.pendingStart = h.phase&^booting, pendingStart{}
+	if recall != nil {
+		h.step(*recall)
+	} else {
+		h.report(h.core.BootEvents())
+	}
+	if pending.job != nil {
+		h.storage.release(h.group, h.checkpoints.prepare.Op)
+	}
+	for _, in := range pending.settings {
+		h.step(in)
+	}
 }
 
 // refer makes the superblock refer to a job's snapshot. It blocks for that update.
@@ -133,13 +156,9 @@ func (h *Host) holdBack(in vsr.Input) {
 
 // resumeStart ends the wait, now that the superblock refers to the snapshot.
 func (h *Host) resumeStart() {
-	settings := h.pendingStart.settings
-	h.phase, h.pendingStart = h.phase&^waiting, pendingStart{}
+	h.phase &^= waiting
 	h.endShortage()
 	h.config.Log.Info("the last checkpoint is finished, and this replica starts",
 		"group", h.config.Group)
-	h.startReferenced()
-	for _, in := range settings {
-		h.step(in)
-	}
+	h.finishBoot(nil)
 }

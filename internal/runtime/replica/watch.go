@@ -34,7 +34,7 @@ type outage struct {
 func (h *Host) watchOutage() {
 	o, log, group := &h.outage, h.config.Log, h.config.Group
 	limit := outageViews * h.config.Timers.ViewChangeStatusTicks
-	if h.core.Stop() != vsr.StopNotNormal {
+	if h.Stop() != vsr.StopNotNormal {
 		if o.ticks >= limit {
 			log.Info("the group has a primary again", "group", group, "view", h.core.View())
 		}

@@ -82,11 +82,12 @@ func (p *process) situationOf(
 func (p *process) isAlone() bool { return p.broker.Members().Nodes().Count() == 1 }
 
 // checkImageIfDue runs after each job of the disk. It takes no image of a disk whose boot may fail
-// for earlier damage, or whose page cache hides a lost write.
+// for earlier damage, or whose page cache hides a lost write. Nor does it take one of an old copy
+// that is not repaired yet, whose boot depends on the answers of its peers.
 func (p *process) checkImageIfDue(queue replica.Queue, released bool) {
 	s := p.s
 	if s.core == nil || s.options.Calm || s.expectsForks || p.mayRefuseBoot ||
-		p.damage.superblockLost || p.damage.hidden {
+		p.damage.superblockLost || p.damage.hidden || p.oldCopy.isPutBack {
 		return
 	}
 	due := false

@@ -277,6 +277,7 @@ func (c *checker) afterTick(p *process) {
 	c.checkStalledReads(p)
 	c.checkReadiness(p)
 	c.checkReadyReplicas(p)
+	c.checkMark(p)
 	c.checkOwnList(p)
 	c.checkLevelPinned(p)
 	c.checkRecordedInTime(p)

@@ -71,6 +71,7 @@ func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
 		e = next
 		p.recordNewCorruption()
 		s.record(group, p.ID, withoutPast(e, s.check.groups[group].skipped))
+		p.endHold()
 		if e.Action == vsr.ActionBecomePrimary {
 			s.check.followLoss(group, e.View, e.Op)
 		}

@@ -29,7 +29,8 @@
 //	disks      torn, lost and misdirected writes; failed operations; corruption of any file; a
 //	           disk that is full or slow for a while, or lost; corrupt newest batches; loss of both
 //	           superblock copies, after which the boot is refused and the disk replaced; corruption
-//	           of the last batch or state record at a crash, or of a body before its execution
+//	           of the last batch or state record at a crash, or of a body before its execution; an
+//	           old copy that is put back (fault_old_copy.go)
 //	members    nodes that are added, removed, replaced or moved, also while an earlier change is
 //	           unfinished (fault_members.go); two operators at once, and lost replies to them; such
 //	           a run has no forgery or final damage

@@ -22,8 +22,31 @@ const wholeNode = ""
 
 // recordFault tells the trace and the judge that a fault has struck the process's disk.
 func (p *process) recordFault(fault, group string, prepares ...string) {
-	s, e := p.s, record.Fault(p.ID, fault)
+	e := record.Fault(p.ID, fault)
 	e.Group, e.Choices = group, &traces.Choices{Faulty: prepares}
+	if p.hold.isOn {
+		p.hold.faults = append(p.hold.faults, e)
+	}
+	p.s.recordFault(e)
+}
+
+// hold is the time from a process's reading of its disk to the boot of its first replica (R40).
+type hold struct {
+	isOn bool
+	// faults have struck in that time.
+	faults []traces.Event
+}
+
+// endHold runs after each event of a replica. The first boot accounts for all faults before it, but
+// has read the disk before those of the hold. So they are recorded once more.
+func (p *process) endHold() {
+	for _, e := range p.hold.faults {
+		p.s.recordFault(e)
+	}
+	p.hold = hold{}
+}
+
+func (s *simulation) recordFault(e traces.Event) {
 	if s.options.Trace != nil {
 		s.options.Trace.RecordEvent(e)
 	}

@@ -46,7 +46,8 @@ func TestEachCheckHasOnePromise(t *testing.T) {
 			}
 		}
 	}
-	listed := []string{"checkVacuity", "format"} // These concern the simulator itself.
+	// These concern the simulator itself.
+	listed := []string{"checkVacuity", "format", "injectOldCopy", "putBack"}
 	for _, p := range allPromises() {
 		if p.mutant != "" {
 			listed = append(listed, p.checks...)

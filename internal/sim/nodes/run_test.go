@@ -44,7 +44,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "57ecf1555ed1a3a5 dd563c6401801ad1 302b736d4c682e73 3ee8e0306e791530 ", digests)
+	assert.Equal(t, "ee1a4225bad1e816 25c92dfefd96b34a a16436023088839b 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -59,7 +59,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "1ac76a6efb09a0f2f6b76a010b1cc635ffee98fcda9186298e335f14305b2452",
+	assert.Equal(t, "2060f64190855e35ddcf61e05d47e84f13abf57742a8ef9d301c0af5d1590f77",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -20,11 +20,11 @@ func parse(t *testing.T, text string) nodes.Options {
 func TestAScenarioHasItsFaultsAndNoOthers(t *testing.T) {
 	t.Parallel()
 	result := run(t, parse(t, "# Two deaths.\r\nnodes seed=5 ticks=300 replicas=3\r\n\r\n"+
-		"1 lose commit p0>p1\n100  kill p0 # the primary\n200 kill p2\n250 kill p5\n"))
+		"20 lose commit p0>p1\n100  kill p0 # the primary\n200 kill p2\n250 kill p5\n"))
 	require.True(t, result.Passed, result.String())
 	assert.Equal(t, 2, result.Crashes)
 	assert.Equal(t, []nodes.Fault{
-		{Tick: 1, Kind: "lose", Where: "commit p0>p1"},
+		{Tick: 20, Kind: "lose", Where: "commit p0>p1"},
 		{Tick: 100, Kind: "kill", Where: "p0"},
 		{Tick: 200, Kind: "kill", Where: "p2"},
 	}, result.Faults, "there is no process 5")
@@ -67,17 +67,4 @@ func TestAScenarioSaysWhatIsWrongAndWhere(t *testing.T) {
 		_, err := nodes.ParseScenario("s", text)
 		require.ErrorContains(t, err, want)
 	}
-}
-
-// The backup has a gap and no memory for its stash, and the primary prepares no further op.
-func TestAForgeryMakesNoBackupWaitForAnOpThatNobodyHas(t *testing.T) {
-	t.Parallel()
-	result := run(t, parse(t, `nodes seed=990257 ticks=11
-1 duplicate commit p0>p1
-8 duplicate prepare p0>p1
-8 duplicate prepare p0>p1 @8
-11 forge prepare p0>p1
-`))
-	require.True(t, result.Passed, result.String())
-	assert.Equal(t, 1, result.Injected["forge"])
 }

@@ -10,3 +10,7 @@ const ReplaceDirectory = "give this replica an empty directory with " +
 // Rebuild is the remedy for a damaged write-ahead log that no peer can repair.
 const Rebuild = "keep the directory, and save what is left of it with 'viewstamp rebuild', which " +
 	"may keep everything if a checkpoint covers the loss; or restore a backup"
+
+// RebuildFromAll is the remedy for a node whose peers have writes that it cannot fetch.
+const RebuildFromAll = "keep the directories of all members, and save what is left of them with " +
+	"'viewstamp rebuild'"

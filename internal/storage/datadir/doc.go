@@ -1,9 +1,9 @@
 // Package datadir defines the layout of a node's data directory.
 //
 // Paths are clean, use slashes, and are relative to the data directory. [Check] reports whether a
-// directory can be a data directory. The package knows no file format. It changes only two things:
-// it writes the file that records the feature level, and removes the empty folders of deleted
-// groups. [Own] hides the files that other programs have left.
+// directory can be a data directory. The package knows no file format. It changes only the
+// empty files that record the feature level and mark an old copy, and removes the empty folders of
+// deleted groups. [Own] hides the files that other programs have left.
 //
 // # Files
 //
@@ -20,6 +20,7 @@
 //     (internal/storage/wal).
 //   - lock: empty. It is locked while a node runs, and left by a crash.
 //   - feature-level-N: empty. It names the feature level that a program needs, if that is above 1.
+//   - feature-level-255: empty. The directory is an old copy of itself, and is not repaired yet.
 //   - set-aside/: committed ops that a group has lost, and the marks of replicas that have
 //     diverged. It is usually absent (impl/wire).
 //   - groups/GROUP/snapshots/: a group's state machine and client table. Version 1. The metadata
@@ -41,6 +42,10 @@
 //     (internal/storage/wal).
 //   - groups/0000000000000000/incoming/wal-lost: the groups whose logs have lost synced writes, and
 //     are not repaired yet. Version 1 (internal/storage/witness).
+//   - groups/0000000000000000/incoming/wal-covered: the batch up to which checkpoints covered all ops
+//     at a clean shutdown. Version 1 (internal/storage/witness).
+//   - groups/ffffffffffffffff/incoming/ages: the ages of this data directory and of each peer's.
+//     Version 1 (internal/runtime/ages).
 //   - groups/ffffffffffffffff/incoming/directory-*: empty. The names give the identity of this data
 //     directory and of each peer's (internal/runtime/roster).
 //   - groups/ffffffffffffffff/incoming/members.a, .b: two copies of the member list. Below feature

@@ -17,14 +17,21 @@ func Level(disk storage.Disk) (uint8, error) {
 	names, err := disk.List(".")
 	level := uint8(1)
 	for _, name := range names {
-		level = max(level, levelOf(name))
+		if name != OldCopyMark {
+			level = max(level, levelOf(name))
+		}
 	}
 	return level, err
 }
 
 // PinLevel durably records that the directory needs a feature level.
 func PinLevel(disk storage.Disk, level uint8) error {
-	file, err := disk.Create(fmt.Sprint(LevelPrefix, level))
+	return createEmpty(disk, fmt.Sprint(LevelPrefix, level))
+}
+
+// createEmpty durably creates an empty file at the top of the directory, unless it exists.
+func createEmpty(disk storage.Disk, name string) error {
+	file, err := disk.Create(name)
 	if err == nil {
 		err = multierr.Combine(file.Sync(), file.Close())
 	}

@@ -33,7 +33,7 @@
 //
 //   - The group's newest state record is marked untrusted.
 //   - Recovery found unreadable or misplaced data, at this boot or at any since that record. A
-//     truncated last file and a missing first file count. So does a log that has released files
+//     truncated last file and a missing file count. So does a log that has released files
 //     but has no batch, that ends below the first batch of a later file, or that the caller of
 //     [OpenChecked] contradicts.
 //   - The group acknowledges writes before their sync (policy "replicated"), and the page cache may
@@ -184,6 +184,10 @@
 //     The node logs an error.
 //   - No file with the recorded first batch: adopt the other files. The log is untrusted. The node
 //     logs an error.
+//   - A clean end, and a later file that begins after a gap: adopt the other files. The log is
+//     untrusted. The node logs an error.
+//   - Batches without records, and a later file that begins with the same number: adopt that file,
+//     which has come back. The log is untrusted. Reported as torn_tail and orphaned.
 //   - A superblock with a newer log view than the WAL: keep the view. The log is untrusted.
 //   - One superblock copy damaged: use the other, and restore it. Trust is not affected.
 //   - Both copies damaged, or an unknown format version: refuse to start. Reported as an error.

@@ -69,6 +69,8 @@ type scanner struct {
 	damaged bool
 	// firstMissing is the first batch of the first gap, or 0 if there is no gap.
 	firstMissing Sequence
+	// missingFile describes the first gap that a deleted or emptied file has left, or is empty.
+	missingFile string
 	// gaps has the position at which each gap begins.
 	gaps []place
 	// filesWithDamage has the indexes of the files whose damage the boot does not erase. For a gap,
@@ -109,7 +111,7 @@ func (s *scanner) run() error {
 	s.nextSequence, s.syncedThroughByBoot = s.files[0].first, map[wire.Uint128]Sequence{}
 	var at place
 	for {
-		c, found, err := s.batchAt(at)
+		c, found, err := s.batchUnlessSuperseded(at)
 		if err != nil {
 			return err
 		}
@@ -133,7 +135,7 @@ func (s *scanner) run() error {
 			break
 		}
 		resumed.body = slices.Clone(resumed.body) // recordGap reuses the read buffer.
-		if err := s.recordGap(at, resumed.at); err != nil {
+		if err := cmp.Or(s.noteMissingFile(at, &resumed), s.recordGap(at, resumed.at)); err != nil {
 			return err
 		}
 		s.nextSequence = resumed.h.sequence

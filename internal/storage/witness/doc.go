@@ -10,7 +10,9 @@
 // If the log ends before the witness's batch, a node with peers treats it as untrusted: the log may
 // lack acknowledged ops. The only voter of a cluster refuses it ([ErrLost]). A node with peers also
 // remembers the loss for each group until a peer has repaired that group ([Unrepaired]), because a
-// group must stop if all its voters have certainly lost the ends of their logs.
+// group must stop if all its voters have certainly lost synced writes. A missing file counts in the
+// same way, wherever it was. The exception is the oldest files, if a clean shutdown has recorded that
+// checkpoints cover them ([RecordCovered]).
 //
 // A directory of release 0.2.0 has no witness, and a fault can destroy it. [OpenLog] then compares
 // the log with the superblock, the checkpoints and the segments. That evidence is weaker: it lags,
@@ -23,7 +25,8 @@
 //	12 16  checksum of bytes 0 to 11
 //
 // The list of unrepaired groups has the magic "VSU1", 8 bytes for each group, and a checksum of 16
-// bytes over all that.
+// bytes over all that. The record of a clean shutdown is laid out as the witness is, with the magic
+// "VSC1".
 //
 // Source: R15; Disk!MustDoubt.
 package witness

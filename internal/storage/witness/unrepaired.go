@@ -19,8 +19,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
-// Suppose that a boot finds that the write-ahead log has lost its end. It goes on appending to that
-// log, so the next boot would find no evidence of the loss. The node therefore keeps a file that
+// Suppose that a boot finds that the write-ahead log has lost its end or a file. It goes on with
+// that log, so a later boot would find no evidence of the loss. The node therefore keeps a file that
 // lists the groups which no peer has repaired since the loss.
 
 const unrepairedMagic = "VSU1"
@@ -29,12 +29,12 @@ const unrepairedMagic = "VSU1"
 // file at each boot.
 var UnrepairedPath = path.Join(datadir.Incoming(0), "wal-lost")
 
-// Unrepaired returns the groups whose logs have provably lost their ends. groups are the
+// Unrepaired returns the groups whose logs have provably lost synced writes. groups are the
 // superblock's groups, and log is the report of [OpenLog]. A corrupt list counts as empty.
 func Unrepaired(disk storage.Disk, groups []superblock.GroupState, log *wal.Report) (
 	ids []wire.GroupID, err error,
 ) {
-	if log.LostEnd {
+	if log.LostWrites {
 		return datadir.Groups(groups), nil
 	}
 	file, err := disk.Open(UnrepairedPath)
@@ -65,16 +65,13 @@ func Unrepaired(disk storage.Disk, groups []superblock.GroupState, log *wal.Repo
 // StoreUnrepaired durably replaces the list. Without groups it removes the file.
 func StoreUnrepaired(disk storage.Disk, ids []wire.GroupID) error {
 	var err error
-	if len(ids) == 0 {
-		err = storage.RemoveIfExists(disk, UnrepairedPath)
-	} else {
-		err = replace(disk, UnrepairedPath, encodeUnrepaired(ids))
-	}
-	if err == nil {
+	if len(ids) > 0 {
+		err = storage.ReplaceFile(disk, UnrepairedPath, encodeUnrepaired(ids))
+	} else if err = storage.RemoveIfExists(disk, UnrepairedPath); err == nil {
 		err = disk.SyncDir(path.Dir(UnrepairedPath))
 	}
 	if err != nil {
-		return fmt.Errorf("record the groups that have lost the end of the log: %w", err)
+		return fmt.Errorf("record the groups that have lost synced writes: %w", err)
 	}
 	return nil
 }
@@ -85,21 +82,4 @@ func encodeUnrepaired(ids []wire.GroupID) []byte {
 		b = binary.LittleEndian.AppendUint64(b, uint64(id))
 	}
 	return u128.Append(b, wire.ChecksumOf(b))
-}
-
-// replace gives a file new content, so that a crash leaves either the old or the new.
-func replace(disk storage.Disk, name string, content []byte) error {
-	temporary := name + ".tmp"
-	if err := storage.RemoveIfExists(disk, temporary); err != nil {
-		return err
-	}
-	file, err := disk.Create(temporary)
-	if err != nil {
-		return err
-	}
-	_, err = file.WriteAt(content, 0)
-	if err = multierr.Combine(err, file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	return disk.Rename(temporary, name)
 }

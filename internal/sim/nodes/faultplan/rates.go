@@ -46,6 +46,7 @@ type Rates struct {
 	Overload                      int // per 1,000 events and forwarded requests
 	RotScattered                  int // per 10,000 ticks
 	Detach, Shutdown              int // per 10,000 ticks and process
+	OldCopy                       int // per 10,000 ticks, of a victim
 	Member                        int // per 10,000 ticks
 }
 
@@ -122,6 +123,7 @@ var Features = []Feature{
 	{"rot_snapshot", func(r *Rates) *int { return &r.RotSnapshot }, 10, 2, true},
 	{"lag", func(r *Rates) *int { return &r.Lag }, 10, 3, true},
 	{"evict", func(r *Rates) *int { return &r.Evict }, 20, 3, true},
+	{"old_copy", func(r *Rates) *int { return &r.OldCopy }, 10, 3, true},
 	{Member, func(r *Rates) *int { return &r.Member }, 0, 0, true},
 }
 

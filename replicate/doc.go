@@ -48,6 +48,7 @@
 //   - disk_full, disk_stalled: 1 if the disk is full, or a write, sync or read of the log has not
 //     returned for 1 s; alert on both. A node that has had no room to catch up reports disk_full
 //     until it has caught up.
+//   - old_copy: 1 while the node runs on an old copy of its directory; see [DeclareCopy].
 //
 // A machine counts as stuck once a call has exceeded its time limit. The limit is 3 s for Apply,
 // and for a read that commands wait for. For ApplyBatch it is 3 s for each command, up to a minute.

@@ -48,6 +48,8 @@ type Identity struct {
 	ReplacedUpTo wire.GroupID `json:"replaced_up_to"`
 	// Removed reports that this replica is no longer a member.
 	Removed bool `json:"removed,omitempty"`
+	// OldCopy reports that the directory is marked as an old copy of itself (R40).
+	OldCopy bool `json:"old_copy,omitempty"`
 	// ClusterID is the cluster's random identity. It is empty below feature level 3.
 	ClusterID string `json:"cluster_id,omitempty"`
 }
@@ -220,6 +222,9 @@ func (r *Report) readGroups(
 				ReplacedUpTo: wire.GroupID(state.CommitMax),
 			}
 			r.takeMembers(list)
+			if r.Identity.OldCopy, err = datadir.IsOldCopy(disk); err != nil {
+				return err
+			}
 			continue
 		}
 		g, err := r.group(disk, state, gone(state.Group))

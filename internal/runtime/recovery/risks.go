@@ -20,7 +20,8 @@ import (
 
 // witnesses are one group's witnesses, by a weaker and by a stricter test.
 type witnesses struct {
-	// present has the nodes whose directory is not blank, and whose copy of the group is not corrupt.
+	// present has the nodes whose directory is neither blank nor an old copy, and whose copy of the
+	// group is not corrupt.
 	present members.Nodes
 	// whole has those of them that shut down cleanly, with a log that can be trusted (R15).
 	whole members.Nodes
@@ -49,7 +50,8 @@ func (v *Survivors) noteWitnesses(group wire.GroupID, persisted bool, corrupt ma
 	list := v.members()
 	for _, s := range v.All {
 		node, report := s.identity.Replica, s.storage.Report()
-		if !list.Has(node, s.members.Since) || s.isBlank || s.awaits(group) || corrupt[s] {
+		if !list.Has(node, s.members.Since) || s.isBlank || s.awaits(group) || corrupt[s] ||
+			v.isOldCopy(s) {
 			continue
 		}
 		w.present |= members.Only(node)
@@ -72,6 +74,8 @@ func (v *Survivors) Risks() (lines []string) {
 			lines = append(lines, s.Name+" was removed from its cluster, and has no later writes.")
 		} else if s.isBlank {
 			lines = append(lines, s.Name+" is blank or has not caught up, and does not count.")
+		} else if v.isOldCopy(s) {
+			lines = append(lines, s.Name+" is an old copy, and does not count.")
 		}
 	}
 	quorumWithout := func(witnesses members.Nodes) bool {

@@ -31,6 +31,7 @@ type Survivor struct {
 	members  memberlist.Stored
 	// isBlank is the result of [Survivor.blank].
 	isBlank bool
+	memory  memory
 }
 
 // Groups returns the groups of which the directory has a replica.
@@ -102,6 +103,9 @@ func (v *Survivors) Add(name string, levelMax uint8) error {
 		Cluster: v.Cluster, Incarnation: wire.Incarnation{Lo: ^uint64(0)},
 		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30}, Salvage: true,
 	})
+	if err == nil {
+		err = s.readMemory(disk)
+	}
 	if err == nil {
 		s.isBlank = s.blank()
 		v.All = append(v.All, s)

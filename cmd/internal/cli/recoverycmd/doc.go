@@ -1,2 +1,2 @@
-// Package recoverycmd has the commands level, backup, rebuild and give-up.
+// Package recoverycmd has the commands level, backup, declare-copy, rebuild and give-up.
 package recoverycmd

@@ -22,11 +22,13 @@ import (
 
 const exitHelp = "Exit status: 0 done; 1 refused or failed; 2 wrong usage."
 
-// Commands returns level, backup, rebuild and give-up.
+// Commands returns level, backup, declare-copy, rebuild and give-up.
 func Commands(env *cli.Env) []*cobra.Command {
 	backup := cli.Parent("backup", "create, verify and restore backups", "",
 		create(env), verify(env), restore(env))
-	return []*cobra.Command{level(env), backup, rebuild(env, false), rebuild(env, true)}
+	return []*cobra.Command{
+		level(env), backup, declareCopy(env), rebuild(env, false), rebuild(env, true),
+	}
 }
 
 func create(env *cli.Env) *cobra.Command {

@@ -78,6 +78,9 @@ func (t *tool) show(r inspect.Report) {
 	if r.Identity != nil && r.Identity.ClusterID != "" {
 		line("cluster id  %s", r.Identity.ClusterID)
 	}
+	if r.Identity != nil && r.Identity.OldCopy {
+		line("old copy    yes: the node will distrust its logs until its peers have repaired them")
+	}
 	if l := r.Library; l != nil {
 		line("library     a node of package replicate at feature level %d", l.FeatureLevel)
 		line("state       a snapshot of %d bytes", l.StateBytes)

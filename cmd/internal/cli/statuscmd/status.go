@@ -181,6 +181,8 @@ func health(s *node.Status) string {
 		return "ready"
 	case s.StorageFull:
 		return "disk full"
+	case s.OldCopy:
+		return "old copy"
 	case s.Serving:
 		return "serving"
 	}

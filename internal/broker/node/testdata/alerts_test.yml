@@ -21,6 +21,7 @@ tests:
       - {series: 'viewstamp_disk_size_bytes{job="viewstamp"}', values: 100x30}
       - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_old_copy{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 604800x30}
       - {series: 'viewstamp_certificate_expires_soon{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_restart_problems{job="viewstamp"}', values: 0x30}
@@ -55,6 +56,7 @@ tests:
       - {series: 'viewstamp_disk_size_bytes{job="viewstamp"}', values: 100x30}
       - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_old_copy{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 600x30}
       - {series: 'viewstamp_certificate_expires_soon{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_restart_problems{job="viewstamp"}', values: 1x30}
@@ -67,7 +69,7 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 25m
-        exp_samples: [{labels: '{}', value: 19}]
+        exp_samples: [{labels: '{}', value: 20}]
   - name: one node without a primary raises no alert for the group
     interval: 1m
     input_series:

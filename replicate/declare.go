@@ -1,0 +1,22 @@
+package replicate
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
+)
+
+// DeclareCopy declares that a node's directory was put back from a copy, such as a volume snapshot.
+// Call it after each restore of files, and before [Open]. The node then distrusts its log, and
+// fetches what it has lost once the other voters run. [Status].OldCopy is set until then. A
+// cluster's only voter starts with what the copy has.
+//
+// A node also notices a copy by itself, but only if it hears a peer that remembers later writes.
+//
+// Errors: Config.Dir is missing, not formatted or in use.
+func DeclareCopy(config Config) error {
+	if err := process.DeclareCopy(config.Dir); err != nil {
+		return reword(fmt.Errorf("declare a copy: Config.Dir: %w", err))
+	}
+	return nil
+}

@@ -1,0 +1,184 @@
+package replicate_test
+
+import (
+	"context"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/ages"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/overlay"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// save copies the directory of a node during a restart. The function that it returns waits until a
+// peer has stored a later age, and then stops the node and puts the copy back.
+func save(c *cluster[*counter], i int) (putBack func(peer int)) {
+	c.t.Helper()
+	dir, saved := c.configs[i].Dir, filepath.Join(c.t.TempDir(), "copy")
+	require.NoError(c.t, c.nodes[i].Close())
+	require.NoError(c.t, os.CopyFS(saved, os.DirFS(dir)))
+	c.open(i, newCounter)
+	return func(peer int) {
+		c.eventually(func() bool {
+			theirs, old := bookOf(c.t, c.configs[peer].Dir), bookOf(c.t, saved)
+			return !old.HasHad(theirs.Remembered(wire.ReplicaID(i)).Age)
+		})
+		require.NoError(c.t, c.nodes[i].Close())
+		require.NoError(c.t, os.RemoveAll(dir))
+		require.NoError(c.t, os.Rename(saved, dir))
+	}
+}
+
+func bookOf(t testing.TB, dir string) *ages.Book {
+	t.Helper()
+	files, err := storage.OpenReadOnly(dir)
+	require.NoError(t, err)
+	defer files.Close()
+	book, err := ages.Open(overlay.New(files), 0, 0)
+	require.NoError(t, err)
+	return book
+}
+
+func recoverFrom(c *cluster[*counter], i int, others ...string) string {
+	c.t.Helper()
+	report, err := replicate.Recover(c.configs[i], newCounter, filepath.Join(c.t.TempDir(), "backup"),
+		others...)
+	require.NoError(c.t, err)
+	return strings.Join(report, "\n")
+}
+
+func TestAnOldCopyWaitsAndHealsWithoutAnotherOpen(t *testing.T) {
+	t.Parallel()
+	c := started(t, 3, newCounter)
+	c.submit(0, "")
+	putBack := save(c, 1)
+	c.submit(0, "")
+	putBack(2)
+	c.closeAll()
+	assert.Contains(t, recoverFrom(c, 2, c.configs[1].Dir), "MAY BE LOST")
+
+	c.open(1, newCounter)
+	c.open(2, newCounter)
+	c.awaitMetric(1, "old_copy")
+	assert.True(t, c.nodes[1].Status().OldCopy)
+	c.open(0, newCounter)
+	assert.False(t, c.await(1, ready).OldCopy)
+	assert.Equal(t, "3", c.submit(1, ""))
+}
+
+func TestACopyFromBeforeTheClusterGrewHeals(t *testing.T) {
+	t.Parallel()
+	c := started(t, 1, newCounter)
+	putBack := save(c, 0)
+	c.submit(c.add(newCounter), "")
+	putBack(1)
+	c.open(0, newCounter)
+	c.awaitLog(0, "the old copy is repaired")
+	assert.Equal(t, "2", c.submit(0, ""))
+}
+
+func TestASoleVoterThatALearnerShowsToBeOldStopsUntilItIsDeclared(t *testing.T) {
+	t.Parallel()
+	c := started(t, 1, newCounter)
+	c.submit(0, "")
+	putBack := save(c, 0)
+	c.submit(0, "")
+	stuck, release := context.WithCancel(c.ctx) // Until then the new node stays a learner.
+	defer release()
+	c.join(0, func() *counter {
+		return &counter{before: func(*counter, replicate.Command) { <-stuck.Done() }}
+	}, func(address string) error {
+		go func() { _ = c.nodes[0].AddMember(stuck, address) }()
+		return nil
+	})
+	putBack(1)
+	c.open(0, newCounter)
+	assert.ErrorContains(t, c.await(0, stopped).Err, "save what is left of them with Recover")
+
+	release()
+	c.closeAll()
+	assert.Contains(t, recoverFrom(c, 0, c.configs[1].Dir), "is an old copy, and does not count")
+	require.NoError(t, replicate.DeclareCopy(c.configs[0]))
+	assert.Contains(t, recoverFrom(c, 0), "MAY BE LOST")
+	c.open(0, newCounter)
+	assert.Equal(t, "2", c.submit(0, ""))
+	assert.False(t, c.await(0, ready).OldCopy)
+}
+
+func TestDeclareCopyRefusesWhatIsNoStoppedNode(t *testing.T) {
+	t.Parallel()
+	c, empty := started(t, 1, newCounter), t.TempDir()
+	for dir, cause := range map[string]string{
+		c.configs[0].Dir: "another process uses it", empty: "name the data directory that was put back",
+		filepath.Join(empty, "missing"): "missing",
+	} {
+		require.ErrorContains(t, replicate.DeclareCopy(replicate.Config{Dir: dir}), cause)
+	}
+	files, err := os.ReadDir(empty)
+	require.NoError(t, err)
+	assert.Empty(t, files)
+}
+
+// delayed returns an address that accepts one connection at once, and passes it on after a pause.
+func delayed(t *testing.T, to string, pause time.Duration) string {
+	t.Helper()
+	free, err := ports.Free(1)
+	require.NoError(t, err)
+	listener, err := net.Listen("tcp", free[0])
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = listener.Close() })
+	go func() {
+		near, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		defer near.Close()
+		time.Sleep(pause) //nolint:forbidigo // It is the slow member.
+		if far, err := net.Dial("tcp", to); err == nil {
+			defer far.Close()
+			go func() { _, _ = io.Copy(far, near) }()
+			_, _ = io.Copy(near, far)
+		}
+	}()
+	return free[0]
+}
+
+func TestJoinWaitsForAMemberThatHasAcceptedTheConnection(t *testing.T) {
+	t.Parallel()
+	actual, trial := started(t, 1, newCounter), started(t, 1, newCounter)
+	for _, c := range []*cluster[*counter]{actual, trial} {
+		c.awaitLog(0, "the cluster has its identity")
+	}
+	trial.closeAll()
+	via := delayed(t, actual.configs[0].Peers[0], 1500*time.Millisecond)
+	require.ErrorContains(t, replicate.Join(trial.ctx, trial.configs[0], trial.configs[0].Peers[0], via),
+		"belongs to another cluster")
+}
+
+func TestANodeThatHearsNoPeerServesLocalReadsFromItsLog(t *testing.T) {
+	t.Parallel()
+	c := started(t, 2, newCounter)
+	for range 3 {
+		c.submit(0, "")
+	}
+	crashed := filepath.Join(t.TempDir(), "crashed") // A clean shutdown would take a checkpoint.
+	require.NoError(t, os.CopyFS(crashed, os.DirFS(c.configs[0].Dir)))
+	c.closeAll()
+	c.configs[0].Dir = crashed
+	c.open(0, newCounter)
+	c.eventually(func() (hasCommands bool) {
+		require.NoError(t, c.nodes[0].ReadLocal(c.ctx, func(m *counter) { hasCommands = m.Count >= 2 }))
+		return hasCommands
+	})
+}

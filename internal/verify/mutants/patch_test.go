@@ -45,7 +45,7 @@ func TestAPatchThatIsNoneSaysWhatWasExpected(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ old, new, want string }{
 		"no rule":        {"rule: R1 R20\n", "", "no rule, expected one above the diff"},
-		"a rule of none": {"R20", "R99", `rule "R99", expected R1 to R39`},
+		"a rule of none": {"R20", "R99", `rule "R99", expected R1 to R40`},
 		"an unknown field": {
 			"like:", "alike:", `line 4: "alike: iggy#1", expected one of rule, breaks`,
 		},

@@ -36,12 +36,7 @@ type Machine struct {
 	iggy      bool
 	handovers map[Cursor]Handover
 
-	// feed tracks the changes for TakeChanges. figures, revised and newOptions are the callbacks from
-	// SetFigures, OnRevise and OnNewOptions. None of them is part of the replicated state.
-	feed       feed
-	figures    Figures
-	revised    func(group wire.GroupID, removed bool)
-	newOptions func(group wire.GroupID)
+	observers
 
 	// results caches the results without a payload that Execute has returned. requests holds reused
 	// values to decode into. Neither is part of the state.
@@ -50,6 +45,17 @@ type Machine struct {
 		create protocol.CreateStream
 		stream protocol.StreamRef
 	}
+}
+
+// observers follow a machine's changes. They are not part of the replicated state, so Restore keeps
+// them.
+type observers struct {
+	// feed tracks the changes for TakeChanges.
+	feed feed
+	// These are the callbacks from SetFigures, OnRevise and OnNewOptions.
+	figures    Figures
+	revised    func(group wire.GroupID, removed bool)
+	newOptions func(group wire.GroupID)
 }
 
 // New returns the metadata of a new cluster, which has only the root user. It panics if the limits
@@ -61,8 +67,9 @@ func New(limits Limits) *Machine {
 	m := &Machine{
 		limits: limits, streams: newNamed[*stream](firstID), users: newNamed[*user](RootID),
 		tokens: map[credentials.Digest]*token{}, nextGroup: MetadataGroup + 1,
-		homes: map[wire.GroupID]home{}, feed: newFeed(), joined: map[wire.ClientID]struct{}{},
-		results: make(map[protocol.Status][]byte), handovers: map[Cursor]Handover{},
+		homes: map[wire.GroupID]home{}, joined: map[wire.ClientID]struct{}{},
+		observers: observers{feed: newFeed()},
+		results:   make(map[protocol.Status][]byte), handovers: map[Cursor]Handover{},
 		levels: Levels{Enabled: 1, Proposed: 1},
 	}
 	m.users.add(newRoot())

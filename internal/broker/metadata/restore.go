@@ -39,7 +39,7 @@ func (m *Machine) Restore(snapshot []byte) error {
 		return fmt.Errorf("restore metadata at byte %d of %d: %w",
 			len(snapshot)-len(r.left), len(snapshot), err)
 	}
-	restored.feed, restored.figures, restored.revised = m.feed, m.figures, m.revised
+	restored.observers = m.observers
 	*m = *restored
 	m.touchAll()
 	return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
@@ -29,6 +30,8 @@ type pendingStart struct {
 	job *checkpointJob
 	// queued is set once the storage has the job.
 	queued bool
+	// covered is the op up to which the WAL may release the group's records once the boot has ended.
+	covered wire.Op
 	// settings are the inputs that enable features of the core. The core gets them when the wait ends.
 	settings []vsr.Input
 }
@@ -69,6 +72,9 @@ func (h *Host) start(boot *Boot) error {
 	if h.config.Held {
 		h.Hold()
 	}
+	if boot.Snapshot != nil && (h.group.unreferenced == 0 || !boot.Recovered.Wiped) {
+		h.pendingStart.covered = boot.Snapshot.Prepare.Op
+	}
 	if h.group.unreferenced == 0 || boot.Recovered.Wiped {
 		h.finishBoot(nil)
 		return nil
@@ -97,8 +103,8 @@ func (h *Host) start(boot *Boot) error {
 // finishBoot lets the core take steps, unless the boot must still wait or has ended before. The core
 // of an old copy begins with recall, whose event replaces those of the boot.
 //
-// If the boot has written a reference, finishBoot reports the boot before the WAL may release the
-// snapshot's ops. A trace could not otherwise explain their absence.
+// finishBoot reports the boot before the WAL may release the snapshot's ops. The last process may
+// have ended before it reported that checkpoint, so a trace could not explain their absence.
 func (h *Host) finishBoot(recall *vsr.Recall) {
 	if !h.phase.is(booting) || h.phase.is(waiting|held) {
 		return
@@ -110,8 +116,8 @@ func (h *Host) finishBoot(recall *vsr.Recall) {
 	} else {
 		h.report(h.core.BootEvents())
 	}
-	if pending.job != nil {
-		h.storage.release(h.group, h.checkpoints.prepare.Op)
+	if pending.covered > 0 {
+		h.storage.release(h.group, pending.covered)
 	}
 	for _, in := range pending.settings {
 		h.step(in)

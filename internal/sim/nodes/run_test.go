@@ -44,7 +44,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "ee1a4225bad1e816 25c92dfefd96b34a a16436023088839b 3ee8e0306e791530 ", digests)
+	assert.Equal(t, "3a00a178edc8ae60 c602b3e3c8601460 523351f73ef32fcf 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

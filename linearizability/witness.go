@@ -31,6 +31,10 @@ func (r *rounds) witnessOf(i int) *Witness {
 		return w
 	}
 	found := r.shrinkerFor(i).locate(operations, w.First, false)
+	if w.Conflict != nil && found.failing.Return == w.First.Return {
+		// Of the operations that return at one time, blame the one that is wrong by itself.
+		found.failing = recordedAs(of(w.First), operations)[0]
+	}
 	if identityOf(found.failing) != identityOf(w.First) {
 		w = r.witnessUpTo(i, found.failing, w.Reason)
 	}

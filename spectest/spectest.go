@@ -238,7 +238,8 @@ func (s *session) conclude(summary behave.Summary, mayBeUntaken []string) (strin
 		return "", errors.New("nothing was compared, because the code has reported no variable and " +
 			"sent no message")
 	}
-	lines := []string{fmt.Sprintf("%s: the code follows %s, in %d behaviours with %d forbidden inputs",
+	lines := []string{fmt.Sprintf("%s: the code follows the spec on the inputs of %s, in %d "+
+		"behaviours with %d forbidden inputs",
 		spec.Module, summary.Coverage(), summary.Behaviours, s.tally.Forbidden)}
 	if s.tally.Skipped > 0 {
 		lines[0] += fmt.Sprintf("; %d inputs were skipped, because only an assumed guard forbids them, "+

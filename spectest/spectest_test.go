@@ -71,8 +71,8 @@ func TestCodeMustSendWhatItsStepAddsToAQueueOrABag(t *testing.T) {
 	longtest.Skip(t)
 	needTLC(t)
 	for _, c := range []struct{ network, bug, want string }{
-		{"links", "", "the code follows all"},
-		{"acks", "", "the code follows all"},
+		{"links", "", "on the inputs of all"},
+		{"acks", "", "on the inputs of all"},
 		{"links", "one link", `"op_number":1}] to links[2]`},
 		{"links", "gap", `has applied[`},
 		{"acks", "two acks", `but the spec adds [{"kind":"ack"}] to acks`},
@@ -130,7 +130,7 @@ func TestCorrectCodePassesAndEachInstanceIsClosed(t *testing.T) {
 		d.Close = func() { open-- }
 	}), spectest.Options{})
 	assert.True(t, hasPassed, text)
-	assert.Contains(t, text, "Till: the code follows all 16 steps of the state graph")
+	assert.Contains(t, text, "Till: the code follows the spec on the inputs of all 16 steps")
 	assert.Zero(t, open)
 }
 
@@ -246,4 +246,19 @@ func TestAMissingJavaFailsTheTest(t *testing.T) {
 		spectest.Options{})
 	assert.False(t, hasPassed)
 	assert.Contains(t, text, "Java is missing")
+}
+
+func TestAKeyThatMapsToFalseIsNoMemberButIsAKey(t *testing.T) {
+	t.Parallel()
+	needTLC(t)
+	for variable, want := range map[string]bool{"set": true, "function": false} {
+		state := map[string]map[string]bool{"set": nil, "function": nil}
+		state[variable] = map[string]bool{"a": false}
+		hasPassed, text := outcome(t, "Flags.cfg", func() spectest.Driver {
+			return spectest.Driver{
+				Actions: map[string]any{"Next": func() {}}, State: func() any { return state },
+			}
+		}, spectest.Options{})
+		assert.Equal(t, want, hasPassed, text)
+	}
 }

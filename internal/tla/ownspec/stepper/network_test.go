@@ -39,6 +39,8 @@ func TestTheSentMessagesAreThoseThatAStepAdds(t *testing.T) {
 		},
 		"numberBag":   {[]string{`[2,2]`}, []string{`[2]`, `[1,2]`}},
 		"queue":       {[]string{`[3,1]`}, []string{`[1,3]`, `[3]`, `[2,3,1]`}},
+		"builtQueue":  {[]string{`[6]`}, []string{`[2,2,2,2,2,2]`, `null`}},
+		"firstBag":    {[]string{`[1,1]`}, []string{`[2]`}},
 		"tupleQueue":  {[]string{`[["b",2]]`}, []string{`[[],["b",2]]`, `null`}},
 		"idle":        {[]string{`null`, `[]`, `{}`}, []string{`[1]`}},
 		"numberLinks": {[]string{`{"2":["a"]}`, `[[],["a"]]`}, []string{`{"1":["a"]}`, `["a"]`, `null`}},

@@ -41,6 +41,7 @@ final class Network {
       return compareLinks(link, initial, before, function, sent);
     }
     Value[] members = function == null ? Json.members(after) : null;
+    boolean isBag = function != null && isBag(after) && !isQueue(initial, function);
     Value[] added;
     if (members != null) {
       added = newMembers(before, members);
@@ -48,7 +49,7 @@ final class Network {
       throw new IllegalArgumentException(
           link + " is " + after + ", expected a set, a bag or a sequence of messages");
     } else {
-      added = isBag(after) ? newCopies(before, function) : newSuffix(before, function.values);
+      added = isBag ? newCopies(before, function) : newSuffix(before, function.values);
     }
     if (added.length > 0) {
       gains.add(Json.object("link", Json.string(link), "messages", Json.values(added)));
@@ -57,7 +58,7 @@ final class Network {
       return false;
     } else if (members != null) {
       return sent.areAmong(members) && sent.cover(added);
-    } else if (isBag(after)) {
+    } else if (isBag) {
       return sent.parts.length == added.length && sent.cover(added);
     }
     return sent.fits(new TupleValue(added));
@@ -145,6 +146,11 @@ final class Network {
   private static boolean isBag(Value v) {
     return !(v instanceof TupleValue)
         && Arrays.stream(Json.function(v).values).allMatch(count -> count instanceof IntValue);
+  }
+
+  /** A spec may also build a queue as [i \in 1..n |-> ...]. Its initial value then decides. */
+  private static boolean isQueue(Value initial, FcnRcdValue v) {
+    return initial instanceof TupleValue && Json.countsFrom(1, Json.keys(v));
   }
 
   private Value[] newMembers(Value before, Value[] after) {

@@ -31,12 +31,15 @@ func TestOnlyAnAlgorithmWithoutDefinitionsInItsPlaceIsUntranslated(t *testing.T)
 	t.Parallel()
 	const algorithm = "(* --fair algorithm A { { skip } } *)\n"
 	f := Folder{Modules: map[string][]byte{
-		"Root.tla":     []byte("EXTENDS Bare, ByHand, Prose\nI == INSTANCE Inner"),
+		"Root.tla":     []byte("EXTENDS Bare, ByHand, Prose, Sketch, Quote, Extra\nI == INSTANCE Inner"),
 		"Bare.tla":     []byte(algorithm),
 		"Inner.tla":    []byte("(****\n--algorithm B\n*)\n\\* BEGIN TRANSLATION\n\\* END TRANSLATION"),
 		"ByHand.tla":   []byte(algorithm + "Next == TRUE"),
 		"Prose.tla":    []byte("(* Write --algorithm Name to begin. *)"),
+		"Sketch.tla":   []byte(algorithm + "VARIABLE x\nStep == x' = x"),
+		"Quote.tla":    []byte("EXTENDS ByHand\n" + algorithm),
+		"Extra.tla":    []byte(algorithm + "VARIABLE h\nStart == Init /\\ h = 0"),
 		"Unneeded.tla": []byte(algorithm),
 	}}
-	assert.Equal(t, []string{"Bare", "Inner"}, f.Untranslated("Root"))
+	assert.Equal(t, []string{"Bare", "Extra", "Inner"}, f.Untranslated("Root"))
 }

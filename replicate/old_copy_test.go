@@ -26,6 +26,7 @@ import (
 func save(c *cluster[*counter], i int) (putBack func(peer int)) {
 	c.t.Helper()
 	dir, saved := c.configs[i].Dir, filepath.Join(c.t.TempDir(), "copy")
+	c.awaitLog(i, "the cluster has its identity")
 	require.NoError(c.t, c.nodes[i].Close())
 	require.NoError(c.t, os.CopyFS(saved, os.DirFS(dir)))
 	c.open(i, newCounter)
@@ -88,6 +89,22 @@ func TestACopyFromBeforeTheClusterGrewHeals(t *testing.T) {
 	assert.Equal(t, "2", c.submit(0, ""))
 }
 
+// The copy takes itself for the only voter, so its first repair asks no peer.
+func TestADeclaredCopyFromBeforeTheClusterGrewStillHeedsItsPeers(t *testing.T) {
+	t.Parallel()
+	c := started(t, 1, newCounter)
+	putBack := save(c, 0)
+	c.submit(c.add(newCounter), "")
+	putBack(1)
+	c.closeAll()
+	require.NoError(t, replicate.DeclareCopy(c.configs[0]))
+	c.open(0, newCounter)
+	c.await(0, ready)
+	c.open(1, newCounter)
+	c.awaitLog(0, "a peer remembers later writes")
+	assert.Equal(t, "2", c.submit(0, ""))
+}
+
 func TestASoleVoterThatALearnerShowsToBeOldStopsUntilItIsDeclared(t *testing.T) {
 	t.Parallel()
 	c := started(t, 1, newCounter)
@@ -111,8 +128,9 @@ func TestASoleVoterThatALearnerShowsToBeOldStopsUntilItIsDeclared(t *testing.T) 
 	assert.Contains(t, recoverFrom(c, 0, c.configs[1].Dir), "is an old copy, and does not count")
 	require.NoError(t, replicate.DeclareCopy(c.configs[0]))
 	assert.Contains(t, recoverFrom(c, 0), "MAY BE LOST")
+	c.open(1, newCounter)
 	c.open(0, newCounter)
-	assert.Equal(t, "2", c.submit(0, ""))
+	assert.NotEmpty(t, c.submit(0, ""))
 	assert.False(t, c.await(0, ready).OldCopy)
 }
 

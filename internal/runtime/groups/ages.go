@@ -92,7 +92,9 @@ func (n *Node) tickAges(first *Group) {
 		}
 		oldest = min(oldest, remembered.Number)
 	}
-	a.book.Prune(oldest)
+	if peers != 0 { // Otherwise this may be a copy from before the cluster had peers.
+		a.book.Prune(oldest)
+	}
 }
 
 // tickHearing ends the hearing if it waits for no peer.

@@ -58,7 +58,11 @@ func (n *Node) IsOldCopy() bool {
 // noticeOldCopy handles a peer's evidence that the directory is an old copy. It reports whether the
 // node can go on.
 func (n *Node) noticeOldCopy(peer wire.ReplicaID, remembered ages.Age) bool {
-	if n.Members().Needed() == members.Only(n.config.Replica) {
+	if n.isSoleVoter() {
+		if r := n.repair.Load(); n.IsOldCopy() && !r.isHopeless { // The operator has accepted the loss.
+			n.ages.book.Renew(max(remembered.Number, n.env.Clock.Now()))
+			return true
+		}
 		n.repair.Store(&repair{isHopeless: true})
 		wake.Up(n.ages.changed)
 		return false
@@ -71,11 +75,18 @@ func (n *Node) noticeOldCopy(peer wire.ReplicaID, remembered ages.Age) bool {
 
 // beginRepair makes all groups recall their views. remembered is the highest number of a boot that a
 // peer is known to remember.
+//
+// A sole voter asks no peer, and the cluster may have grown since its copy was taken. It keeps its
+// earlier boots, so that the evidence of the later voters still begins a repair with them.
 func (n *Node) beginRepair(remembered uint64) {
 	n.repair.Store(&repair{})
-	n.ages.book.Renew(max(remembered, n.env.Clock.Now()))
+	if !n.isSoleVoter() {
+		n.ages.book.Renew(max(remembered, n.env.Clock.Now()))
+	}
 	wake.Up(n.ages.changed)
 }
+
+func (n *Node) isSoleVoter() bool { return n.Members().Needed() == members.Only(n.config.Replica) }
 
 // tickRepair finds out when the node has started all groups that it may have had before. The first
 // group creates them, and each log that it adopts has all ops that this node can have executed.

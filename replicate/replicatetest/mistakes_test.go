@@ -38,7 +38,7 @@ func TestTheCorrectFreezerPasses(t *testing.T) {
 // With -short each mistake must be found once. Otherwise the test logs how many seeds find it.
 func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 	t.Parallel()
-	const seeds = 20
+	const seeds = 40
 	for _, tc := range []struct {
 		mistake  string
 		controls replicatetest.Controls

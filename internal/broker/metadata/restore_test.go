@@ -22,7 +22,7 @@ import (
 
 // localFields are the fields of a machine that may differ between replicas. The clients in joined
 // are a superset of the members, and the ends of sessions in the script test them.
-var localFields = []string{"feed", "figures", "revised", "results", "requests", "joined"}
+var localFields = []string{"observers", "results", "requests", "joined"}
 
 // dump returns a line for each value that can be reached from v. It does not tell nil from empty.
 func dump(path string, v reflect.Value, above []uintptr) (lines []string) {

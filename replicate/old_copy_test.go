@@ -45,7 +45,7 @@ func bookOf(t testing.TB, dir string) *ages.Book {
 	t.Helper()
 	files, err := storage.OpenReadOnly(dir)
 	require.NoError(t, err)
-	defer files.Close()
+	defer func() { _ = files.Close() }()
 	book, err := ages.Open(overlay.New(files), 0, 0)
 	require.NoError(t, err)
 	return book
@@ -161,10 +161,10 @@ func delayed(t *testing.T, to string, pause time.Duration) string {
 		if err != nil {
 			return
 		}
-		defer near.Close()
+		defer func() { _ = near.Close() }()
 		time.Sleep(pause) //nolint:forbidigo // It is the slow member.
 		if far, err := net.Dial("tcp", to); err == nil {
-			defer far.Close()
+			defer func() { _ = far.Close() }()
 			go func() { _, _ = io.Copy(far, near) }()
 			_, _ = io.Copy(near, far)
 		}
@@ -180,8 +180,8 @@ func TestJoinWaitsForAMemberThatHasAcceptedTheConnection(t *testing.T) {
 	}
 	trial.closeAll()
 	via := delayed(t, actual.configs[0].Peers[0], 1500*time.Millisecond)
-	require.ErrorContains(t, replicate.Join(trial.ctx, trial.configs[0], trial.configs[0].Peers[0], via),
-		"belongs to another cluster")
+	err := replicate.Join(trial.ctx, trial.configs[0], trial.configs[0].Peers[0], via)
+	require.ErrorContains(t, err, "belongs to another cluster")
 }
 
 func TestANodeThatHearsNoPeerServesLocalReadsFromItsLog(t *testing.T) {

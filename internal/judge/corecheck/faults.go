@@ -68,10 +68,10 @@ func (c *Checker) inject(e *traces.Event) string {
 	return ""
 }
 
-// reportViews lets each replica that has forgotten nothing report its view to each old copy. A trace
-// has no event for that, so the step is taken at the earliest moment. A real report comes later, and
-// has the same view or a higher one. The boot of a copy is therefore rejected only if no reports can
-// justify its view.
+// reportViews lets each replica that has forgotten nothing report its view to each old copy. A
+// trace has no event for that, so the step is taken at the earliest moment. A real report comes
+// later, and has the same view or a higher one. The boot of a copy is therefore rejected only if no
+// reports can justify its view.
 func (g *group) reportViews() {
 	for to := range g.Replicas {
 		asker := &g.Replicas[to]

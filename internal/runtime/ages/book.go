@@ -34,8 +34,8 @@ type Sighting struct {
 	Age
 }
 
-// leap is how far [Book.Renew] raises the boot's number at least. The past that an old copy has lost
-// had fewer boots than that.
+// leap is how far [Book.Renew] raises the boot's number at least. The past that an old copy has
+// lost had fewer boots than that.
 const leap = 1 << 20
 
 // Book has the ages that a directory has had, and the last age of each of its peers. Any goroutine
@@ -111,7 +111,8 @@ func (b *Book) Prune(below uint64) {
 	}
 }
 
-// Hear records the age that a peer has announced, unless the book has a later age of that directory.
+// Hear records the age that a peer has announced, unless the book has a later age of that
+// directory.
 func (b *Book) Hear(peer wire.ReplicaID, s Sighting) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -2,8 +2,8 @@
 //
 // The protocol assumes that a node's files are its latest. A volume snapshot that is put back
 // breaks that assumption, and nothing in the files shows it. So each directory has an [Age], which
-// advances with each boot and with the synced batches of its write-ahead log (WAL). A node tells its
-// age to its peers, and they store it. After a boot the node asks what they remember. If a peer
+// advances with each boot and with the synced batches of its write-ahead log (WAL). A node tells
+// its age to its peers, and they store it. After a boot the node asks what they remember. If a peer
 // remembers an age that the directory has never had, the directory is an old copy.
 //
 // A [Book] has the directory's own ages and those of its peers. A [Note] is the message in which

@@ -13,7 +13,8 @@ import (
 // they started a view as soon as they met, they would outvote the node that has the data. So a node
 // hears each voter that it can reach before it takes part.
 
-// Contact is how far a node has come with its connection to a peer. A higher value is more progress.
+// Contact is how far a node has come with its connection to a peer. A higher value is more
+// progress.
 type Contact uint8
 
 // The contacts.
@@ -67,8 +68,8 @@ type Hearing struct {
 // if there are none.
 //
 // A replication quorum of voters, which includes the node itself, must have checked the age. Each
-// other voter must have done so, be unreachable, or have been silent for [Patience]. That time begins
-// only with the quorum, because until then this node's own network may be down.
+// other voter must have done so, be unreachable, or have been silent for [Patience]. That time
+// begins only with the quorum, because until then this node's own network may be down.
 func (h *Hearing) Tick(s *Situation) (awaited members.Nodes) {
 	heard := s.Checked | members.Only(s.Self)
 	for node := range s.Members.Nodes().All {

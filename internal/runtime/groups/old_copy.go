@@ -73,8 +73,8 @@ func (n *Node) noticeOldCopy(peer wire.ReplicaID, remembered ages.Age) bool {
 	return true
 }
 
-// beginRepair makes all groups recall their views. remembered is the highest number of a boot that a
-// peer is known to remember.
+// beginRepair makes all groups recall their views. remembered is the highest number of a boot that
+// a peer is known to remember.
 //
 // A sole voter asks no peer, and the cluster may have grown since its copy was taken. It keeps its
 // earlier boots, so that the evidence of the later voters still begins a repair with them.

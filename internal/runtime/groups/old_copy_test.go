@@ -45,10 +45,10 @@ type copies struct {
 	failures map[int]error
 }
 
-func newCopies(t *testing.T, nodes int, last wire.GroupID) *copies {
+func newCopies(t *testing.T, nodes int) *copies {
 	t.Helper()
 	c := &copies{
-		cluster: newCluster(t, nodes, last), last: last, saved: map[int]*memdisk.Disk{},
+		cluster: newCluster(t, nodes, First), saved: map[int]*memdisk.Disk{},
 		ends: map[int]context.CancelFunc{}, failures: map[int]error{},
 	}
 	c.knowsAges = founders(nodes).Nodes()
@@ -172,7 +172,7 @@ func (c *copies) commitStored(group wire.GroupID) wire.Op {
 
 func TestAnOldCopyBesideALaggingNodeWaitsForTheThird(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.save(1)
 	c.commitStored(First)
 	c.stop(2)
@@ -195,7 +195,7 @@ func TestAnOldCopyBesideALaggingNodeWaitsForTheThird(t *testing.T) {
 // The incident iggy#3767. An untrusted log alone does not prevent it.
 func TestAnOldCopyDoesNotFollowAPrimaryThatItHasVotedOut(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.save(1)
 	c.commitStored(First)
 	require.True(t, c.standing(0, First).Leads)
@@ -214,7 +214,7 @@ func TestAMinorityWithItsFilesHealsAllOldCopies(t *testing.T) {
 	t.Parallel()
 	for nodes, old := range map[int][]int{2: {1}, 3: {0, 1}, 4: {1, 2, 3}, 5: {0, 1, 2, 4}} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
-			c := newCopies(t, nodes, First)
+			c := newCopies(t, nodes)
 			c.save(old...)
 			op := c.commitStored(First)
 			c.putBack(old...)
@@ -230,7 +230,7 @@ func TestAMinorityWithItsFilesHealsAllOldCopies(t *testing.T) {
 // Three answers of five voters include one of each view-change quorum.
 func TestAnOldCopyNeedsOnlyEnoughVoters(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 5, First)
+	c := newCopies(t, 5)
 	c.save(1)
 	c.commitStored(First)
 	c.stop(3, 4)
@@ -245,7 +245,7 @@ func TestAnOldCopyNeedsOnlyEnoughVoters(t *testing.T) {
 // The copy would otherwise create the group anew, and vote as if it had acknowledged nothing.
 func TestAGroupThatTheCopyLacksIsUntrustedToo(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.save(1)
 	c.last = 1
 	for _, n := range c.nodes {
@@ -266,7 +266,7 @@ func TestAGroupThatTheCopyLacksIsUntrustedToo(t *testing.T) {
 
 func TestEvidenceThatComesLateMarksARunningNodeOnce(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.save(1)
 	c.stop(2)
 	c.commitStored(First)
@@ -289,7 +289,7 @@ func TestEvidenceThatComesLateMarksARunningNodeOnce(t *testing.T) {
 
 func TestADeclaredCopyWaitsAlthoughNoPeerHasEvidence(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.save(1)
 	c.stop(2)
 	op := c.commit(First)
@@ -305,7 +305,7 @@ func TestADeclaredCopyWaitsAlthoughNoPeerHasEvidence(t *testing.T) {
 func TestAClusterOfDeclaredCopiesStarts(t *testing.T) {
 	t.Parallel()
 	for _, all := range [][]int{{0}, {0, 1}, {0, 1, 2}} {
-		c := newCopies(t, len(all), First)
+		c := newCopies(t, len(all))
 		op := c.commit(First)
 		c.save(all...)
 		c.commitStored(First)
@@ -320,7 +320,7 @@ func TestAClusterOfDeclaredCopiesStarts(t *testing.T) {
 
 func TestACopyThatIsPutBackTwiceIsNoticedTwice(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.save(1)
 	for range 2 {
 		op := c.commitStored(First)
@@ -335,7 +335,7 @@ func TestACopyThatIsPutBackTwiceIsNoticedTwice(t *testing.T) {
 // A peer of an earlier release ends the hearing, but reports no view.
 func TestAPeerWithoutAgesIsHeardButDoesNotAnswer(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.knowsAges = nodesOf(1, 2)
 	c.save(1)
 	op := c.commitStored(First)
@@ -353,7 +353,7 @@ func TestAPeerWithoutAgesIsHeardButDoesNotAnswer(t *testing.T) {
 
 func TestAnIdleClusterWritesNoAges(t *testing.T) {
 	t.Parallel()
-	c := newCopies(t, 3, First)
+	c := newCopies(t, 3)
 	c.pass(storedTicks)
 	for _, n := range c.nodes {
 		require.NotEmpty(t, n.disk.Contents(ages.Path, true))

@@ -139,8 +139,8 @@ func (g *Group) sendAboutView(to wire.ReplicaID, code uint32, asker wire.ClientI
 	})
 }
 
-// hearsOfCopies handles a call if it is a peer's message about ages or views, and reports whether it
-// is.
+// hearsOfCopies handles a call if it is a peer's message about ages or views, and reports whether
+// it is.
 func (g *Group) hearsOfCopies(c Call) bool {
 	m := c.request
 	if c.asker != nil || m.Operation != wire.OperationNonReplicated {

@@ -17,8 +17,8 @@ func (h *Host) Hold() { h.phase |= held }
 // Held reports whether the host waits for [Host.Release] or [Host.Recall].
 func (h *Host) Held() bool { return h.phase.is(held) }
 
-// tickHold treats a long hold as an outage. A node that hears no quorum then logs that, and its local
-// reads show the committed ops of its log.
+// tickHold treats a long hold as an outage. A node that hears no quorum then logs that, and its
+// local reads show the committed ops of its log.
 func (h *Host) tickHold() {
 	h.watchOutage()
 	if h.outage.ticks%retryTicks == 0 {

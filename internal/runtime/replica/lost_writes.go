@@ -11,9 +11,9 @@ import (
 )
 
 // A WAL has lost writes if its end or a whole file is missing, although it had been synced. A boot
-// that detects such a loss lists the node's groups as unrepaired, in a file that later boots read. A
-// group stays in that list until its replica has adopted the log of a view (R15). Package groups asks
-// the other voters whether they have lost writes too.
+// that detects such a loss lists the node's groups as unrepaired, in a file that later boots read.
+// A group stays in that list until its replica has adopted the log of a view (R15). Package groups
+// asks the other voters whether they have lost writes too.
 
 // unrepaired is the list of unrepaired groups, in memory.
 type unrepaired struct {
@@ -55,16 +55,16 @@ func (u *unrepaired) list() []wire.GroupID {
 	return slices.Sorted(maps.Keys(u.groups))
 }
 
-// awaitsMissingFiles reports that the WAL must stay as it is, because the operator may still put its
-// missing files back. A release would make a boot remove such a file, and a new state record would
-// hide its ops. That lasts until a peer has repaired the first group, or the WAL is short of space.
-// The caller holds logMu.
+// awaitsMissingFiles reports that the WAL must stay as it is, because the operator may still put
+// its missing files back. A release would make a boot remove such a file, and a new state record
+// would hide its ops. That lasts until a peer has repaired the first group, or the WAL is short of
+// space. The caller holds logMu.
 func (s *Storage) awaitsMissingFiles() bool {
 	return s.unrepaired.has(firstGroup) && !s.log.Pressed() && !s.walQueue.pressed.Load()
 }
 
-// HasLostWrites reports that the WAL has provably lost synced writes, and that no peer has repaired this
-// replica's log since.
+// HasLostWrites reports that the WAL has provably lost synced writes, and that no peer has repaired
+// this replica's log since.
 func (h *Host) HasLostWrites() bool { return h.lostWrites && h.core.Standing().Untrusted }
 
 // tickLostWrites takes the group off the list once its log is repaired. The host of group 0 also

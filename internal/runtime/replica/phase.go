@@ -2,8 +2,9 @@ package replica
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// A host can be cut off from its group for three reasons. Its phase says which, and is checked where
-// inputs enter ([Host.Tick], [Host.Receive] and Host.apply) and where messages leave (Host.sendTo).
+// A host can be cut off from its group for three reasons. Its phase says which, and is checked
+// where inputs enter ([Host.Tick], [Host.Receive] and Host.apply) and where messages leave
+// (Host.sendTo).
 //
 //	            ticks                     messages   other inputs of the core
 //	serving     all work                  pass       pass

@@ -100,8 +100,8 @@ func (h *Host) start(boot *Boot) error {
 	return nil
 }
 
-// finishBoot lets the core take steps, unless the boot must still wait or has ended before. The core
-// of an old copy begins with recall, whose event replaces those of the boot.
+// finishBoot lets the core take steps, unless the boot must still wait or has ended before. The
+// core of an old copy begins with recall, whose event replaces those of the boot.
 //
 // finishBoot reports the boot before the WAL may release the snapshot's ops. The last process may
 // have ended before it reported that checkpoint, so a trace could not explain their absence.

@@ -33,9 +33,9 @@ func (l *link) noteProgress(c ages.Contact) {
 	}
 }
 
-// noteConnected records a handshake that has succeeded. If it is the mesh's first, the earlier dials
-// of the other links may have failed only because this node's network was not up yet. Those links
-// dial again at once.
+// noteConnected records a handshake that has succeeded. If it is the mesh's first, the earlier
+// dials of the other links may have failed only because this node's network was not up yet. Those
+// links dial again at once.
 func (l *link) noteConnected(peer hello) {
 	if !l.mesh.hasConnected.Swap(true) {
 		for node := range members.Below(members.NodesMax).All {

@@ -182,7 +182,8 @@ func (p *process) updateRecovered() {
 		})
 	}
 	if p.replaced && len(p.hosts) > 0 {
-		p.replaced = p.oldCopy.isPutBack || p.rejoining || p.wiped() || p.damage.segments || p.awaitsGroup()
+		p.replaced = p.oldCopy.isPutBack || p.rejoining || p.wiped() || p.damage.segments ||
+			p.awaitsGroup()
 	}
 }
 

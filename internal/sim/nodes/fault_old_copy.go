@@ -95,7 +95,8 @@ func (p *process) hasMark(durably bool) bool {
 	return p.Disk.Contents(datadir.OldCopyMark, durably) != nil
 }
 
-// recordOldCopy runs before each boot. A boot that finds the mark treats all its files as old again.
+// recordOldCopy runs before each boot. A boot that finds the mark treats all its files as old
+// again.
 func (p *process) recordOldCopy() {
 	if c := &p.oldCopy; c.isPutBack && (p.hasMark(false) || !c.wasMarked) {
 		p.recordFault(traces.FaultCopy, wholeNode)

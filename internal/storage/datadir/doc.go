@@ -42,8 +42,8 @@
 //     (internal/storage/wal).
 //   - groups/0000000000000000/incoming/wal-lost: the groups whose logs have lost synced writes, and
 //     are not repaired yet. Version 1 (internal/storage/witness).
-//   - groups/0000000000000000/incoming/wal-covered: the batch up to which checkpoints covered all ops
-//     at a clean shutdown. Version 1 (internal/storage/witness).
+//   - groups/0000000000000000/incoming/wal-covered: the batch up to which checkpoints covered all
+//     ops at a clean shutdown. Version 1 (internal/storage/witness).
 //   - groups/ffffffffffffffff/incoming/ages: the ages of this data directory and of each peer's.
 //     Version 1 (internal/runtime/ages).
 //   - groups/ffffffffffffffff/incoming/directory-*: empty. The names give the identity of this data

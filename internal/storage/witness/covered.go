@@ -16,8 +16,8 @@ import (
 
 const coveredMagic = "VSC1"
 
-// CoveredPath is the file that records the last batch up to which checkpoints cover all ops. Releases
-// up to 0.12.0 remove it at each boot.
+// CoveredPath is the file that records the last batch up to which checkpoints cover all ops.
+// Releases up to 0.12.0 remove it at each boot.
 var CoveredPath = path.Join(datadir.Incoming(0), "wal-covered")
 
 // RecordCovered durably records that checkpoints cover all ops up to a batch. A full disk is no

@@ -11,8 +11,8 @@
 // lack acknowledged ops. The only voter of a cluster refuses it ([ErrLost]). A node with peers also
 // remembers the loss for each group until a peer has repaired that group ([Unrepaired]), because a
 // group must stop if all its voters have certainly lost synced writes. A missing file counts in the
-// same way, wherever it was. The exception is the oldest files, if a clean shutdown has recorded that
-// checkpoints cover them ([RecordCovered]).
+// same way, wherever it was. The exception is the oldest files, if a clean shutdown has recorded
+// that checkpoints cover them ([RecordCovered]).
 //
 // A directory of release 0.2.0 has no witness, and a fault can destroy it. [OpenLog] then compares
 // the log with the superblock, the checkpoints and the segments. That evidence is weaker: it lags,

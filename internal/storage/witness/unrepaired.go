@@ -20,8 +20,8 @@ import (
 )
 
 // Suppose that a boot finds that the write-ahead log has lost its end or a file. It goes on with
-// that log, so a later boot would find no evidence of the loss. The node therefore keeps a file that
-// lists the groups which no peer has repaired since the loss.
+// that log, so a later boot would find no evidence of the loss. The node therefore keeps a file
+// that lists the groups which no peer has repaired since the loss.
 
 const unrepairedMagic = "VSU1"
 

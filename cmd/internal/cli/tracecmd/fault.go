@@ -24,7 +24,7 @@ again. The kinds are:
   snapshot  corruption of a snapshot or a segment
   read      reads that fail
   disk      the replacement of the data directory with an empty one
-  copy      its replacement with an old copy; record it before each start until the node has healed`,
+  copy      its replacement with an old copy; record it before each start until it has healed`,
 			`Exit status: 0 done; 2 wrong usage or bad input.`,
 			"viewstamp trace fault --kind disk node1.jsonl"),
 		Args: cli.Some("FILE"),

@@ -7,8 +7,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
 func TestAMissingFileInTheMiddleIsProofButCorruptionIsNot(t *testing.T) {
@@ -50,5 +52,28 @@ func TestAnyFileThatComesBackGivesAllItsRecords(t *testing.T) {
 				disk.Kill()
 			}
 		}
+	}
+}
+
+func TestALogStaysUntrustedIfOnlyOneOfTwoFilesComesBack(t *testing.T) {
+	t.Parallel()
+	for failing, booted := 0, false; !booted; failing++ {
+		disk, _, _ := fourFiles(t)
+		disk.Kill()
+		files := liveFiles(t, disk)
+		content := slices.Clone(disk.Contents(files[2], false))
+		require.NoError(t, multierr.Combine(disk.Remove(files[2]), disk.Remove(files[3])))
+		lostEnd := func(wal.Sequence, *wal.Report) (string, error) { return "the witness is ahead", nil }
+		_, _, err := wal.OpenChecked(disk, recording(2), lostEnd)
+		require.NoError(t, err)
+		disk.Kill()
+		require.NoError(t, storage.WriteFile(disk, files[2], content))
+		dieAt(disk, failing)
+		_, _, err = wal.Open(disk, recording(3))
+		booted = err == nil
+		disk.Inject(nil)
+		disk.Kill()
+		_, report := openRecording(t, disk, 4)
+		require.True(t, report.Untrusted(1, true), "operation %d", failing)
 	}
 }

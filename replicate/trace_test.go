@@ -41,6 +41,7 @@ func TestTheSpecificationAllowsALostDiskOnlyIfItIsRecorded(t *testing.T) {
 			for i := range slices.Backward(c.nodes) {
 				c.submit(i, "x")
 			}
+			c.awaitReady() // A node forwards commands before its own replica has booted.
 		}
 		submitAtEach()
 		require.NoError(t, c.nodes[2].Close())

@@ -75,7 +75,8 @@ func (g *Group) updateHold() {
 	if c.of != r {
 		c.of, c.asker, c.view, c.answered, c.sure = r, wire.ClientID{}, 0, 0, 0
 		// A wiped replica already assumes that it has forgotten everything (R16).
-		if c.isAsking = !g.host.Wiped(); c.isAsking {
+		c.isAsking = !g.host.Wiped()
+		if c.isAsking {
 			g.host.Hold()
 		}
 	}

@@ -83,6 +83,12 @@ func formatted[M replicate.Machine](t testing.TB, size int) *cluster[M] {
 	t.Helper()
 	peers, err := ports.Free(size)
 	require.NoError(t, err)
+	return formattedWith[M](t, peers)
+}
+
+func formattedWith[M replicate.Machine](t testing.TB, peers []string) *cluster[M] {
+	t.Helper()
+	size := len(peers)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	c := &cluster[M]{t: t, ctx: ctx, nodes: make([]*replicate.Node[M], size)}
 	root, log := t.TempDir(), slog.New(slog.NewTextHandler(&c.log, nil))

@@ -43,7 +43,9 @@ func (p *Process) planPlaintext(mesh *transport.MeshConfig) error {
 	isMarked := slices.Contains(names, plaintextMark)
 	if mesh.ServerTLS != nil {
 		// Without a key, a peer without TLS is not authenticated. That is allowed only on loopback.
-		p.allowsPlaintext.Store(isMarked && (len(mesh.Key) > 0 || IsLoopback(p.meshAddress)))
+		// A program's own listener or dialer may reach further than its addresses show.
+		isLocal := IsLoopback(p.meshAddress) && mesh.Dial == nil
+		p.allowsPlaintext.Store(isMarked && (len(mesh.Key) > 0 || isLocal))
 		mesh.AllowsPlaintext = p.AllowsPlaintext
 		if isMarked && !p.AllowsPlaintext() {
 			return p.removeMark()

@@ -65,7 +65,7 @@ func (p *Process) refusal(ctx context.Context, with credentials, address string)
 	_, err := transport.FetchListing(ctx, transport.MeshConfig{
 		Cluster: wire.ClusterIDOf(p.config.Identity.Cluster), LevelMax: groups.LevelMax,
 		Key: with.keys[0], AcceptedKey: with.keys[1],
-		ClientTLS: with.tls, AllowsPlaintext: p.AllowsPlaintext,
+		ClientTLS: with.tls, AllowsPlaintext: p.AllowsPlaintext, Dial: p.dial,
 	}, address, func() {})
 	_, isUnverified := errors.AsType[*tls.CertificateVerificationError](err)
 	alert, isNetwork := errors.AsType[*net.OpError](err)

@@ -18,9 +18,10 @@ func IsWildcard(address string) bool {
 }
 
 // checkWildcards refuses a request that puts a node beyond loopback while another member is listed
-// at a wildcard.
+// at a wildcard. It refuses nothing if the program has its own dialer, which decides where an
+// address leads.
 func (p *Process) checkWildcards(r *members.Request) error {
-	if IsLoopback(r.Mesh) {
+	if p.dial != nil || IsLoopback(r.Mesh) {
 		return nil
 	}
 	for _, m := range p.Members().Members {

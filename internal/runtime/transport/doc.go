@@ -7,6 +7,9 @@
 // is consecutive requests that the connection's [Session] allows to overlap (package exchange).
 // Their replies come in any order, and replies that are ready together share a write.
 //
+// A program that embeds a node may supply the mesh's connections, which then need not be TCP
+// (supplied.go).
+//
 // The package checks only a frame's size, its checksums and, in the mesh, its sender. Sending never
 // blocks: a full queue drops the frame and counts it. Frames for a disconnected peer are dropped
 // too, because the protocol retransmits what it needs (R10).

@@ -130,8 +130,9 @@ func (m *Mesh) exchangeLists(conn net.Conn, peer hello, dialed bool) (admission.
 }
 
 // FetchListing asks the node at an address for its member list, and for the members that it
-// reaches. The configuration needs only the keys, the settings for TLS, and LevelMax. Cluster may
-// be zero if it is unknown. accepted is called once the node's machine has accepted the connection.
+// reaches. The configuration needs only the keys, the settings for TLS, Dial and LevelMax. Cluster
+// may be zero if it is unknown. accepted is called once the node's machine has accepted the
+// connection.
 func FetchListing(
 	ctx context.Context, config MeshConfig, address string, accepted func(),
 ) (listing admission.Listing, err error) {

@@ -79,11 +79,7 @@ func infoOf(conn net.Conn) (info unix.TCPInfo) {
 
 // control calls use with the TCP socket below a connection, if there is one and it is open.
 func control(conn net.Conn, use func(socket int)) {
-	switch conn := conn.(type) {
-	case interface{ NetConn() net.Conn }:
-		control(conn.NetConn(), use)
-	case *net.TCPConn:
-		raw, _ := conn.SyscallConn() // It fails only for a zero TCPConn.
+	if raw := Below(conn); raw != nil {
 		_ = raw.Control(func(descriptor uintptr) { use(int(descriptor)) })
 	}
 }

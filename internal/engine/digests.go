@@ -201,6 +201,13 @@ func (s *state) reportInitialState() {
 		return
 	}
 	defer s.snapshots.end()
+	// A nil digest turns the comparison off. A snapshot in its place would hold up the commands.
+	if a.machine.StateDigest != nil {
+		if sum, _ := a.digest(); sum != nil { // The next checkpoint reports a panic.
+			e.digests.add(digest{0, wire.ChecksumOf(sum)})
+		}
+		return
+	}
 	if a.identify(e.running) == nil && a.origin.own.Sum != noSnapshot {
 		e.digests.add(digest{0, a.origin.own.Sum})
 	}

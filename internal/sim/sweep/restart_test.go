@@ -86,7 +86,7 @@ func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 		l.primary.missPeriods(ctx, 2)
 
 		short := usual
-		short.freeBytes = 100 << 20
+		short.freeBytes = 10 << 20
 		w.set(short)
 		l.primary.missPeriods(ctx, 1)
 

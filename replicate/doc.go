@@ -25,8 +25,8 @@
 //   - ready, primary: 1 if the node is ready, or is the primary.
 //   - nodes_reachable: the nodes that this one reaches, itself included; alert below the cluster's
 //     size.
-//   - members, voters, members_changing: the size of the cluster, and 1 while a change of members
-//     is unfinished.
+//   - members, voters, readers, members_changing: the size of the cluster, and 1 while a change of
+//     members is unfinished.
 //   - feature_level: the level that the node uses.
 //   - view: rises with each change of primary.
 //   - op_committed, op_applied, ops_missing: the node's progress, and the ops that it must still

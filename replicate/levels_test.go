@@ -46,7 +46,7 @@ func TestAClusterAdoptsLevel5OnceAllMembersRun(t *testing.T) {
 
 	c.open(2, newEcho)
 	for i := range c.nodes {
-		c.awaitLog(i, "uses the highest feature level")
+		c.awaitLog(i, "is up to date")
 		require.Equal(t, 5, c.nodes[i].Status().FeatureLevel)
 		require.FileExists(t, c.pin(i, 5))
 	}

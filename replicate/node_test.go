@@ -142,7 +142,7 @@ func TestNodeWithoutAQuorumServesOnlyLocalReads(t *testing.T) {
 	defer cancel()
 	require.ErrorIs(t, c.nodes[1].Read(ctx, func(*counter) {}), context.DeadlineExceeded)
 	require.NoError(t, c.nodes[1].ReadLocal(c.ctx, func(*counter) {}))
-	assert.Equal(t, replicate.Status{Primary: -1, FeatureLevel: 5}, c.nodes[1].Status())
+	assert.Equal(t, replicate.Status{Primary: -1, Self: 1, FeatureLevel: 5}, c.nodes[1].Status())
 }
 
 // sizer returns as many bytes as its command names, and has no state.

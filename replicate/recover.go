@@ -65,6 +65,9 @@ type salvage struct {
 }
 
 func (r *salvage) run(c *Config, file string, others []string) ([]string, error) {
+	if _, err := c.splitPeers(); err != nil {
+		return nil, err
+	}
 	id, err := c.identify()
 	if err != nil {
 		return nil, err

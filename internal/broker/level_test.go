@@ -12,9 +12,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 )
 
-func TestTheBrokerAndTheLibraryHaveTheSameHighestLevel(t *testing.T) {
+func TestTheRuntimeSupportsTheBrokersHighestLevel(t *testing.T) {
 	t.Parallel()
-	assert.EqualValues(t, groups.LevelMax, metadata.LevelMax())
+	assert.LessOrEqual(t, metadata.LevelMax(), uint8(groups.LevelMax))
 }
 
 // A node can be downgraded just before it executes the proposal of a level.

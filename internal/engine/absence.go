@@ -57,7 +57,7 @@ func (e *Engine) wantsLog(now *vsr.Standing) bool {
 	// long log would cause thousands of releases, one for each scheduled snapshot.
 	var wanted members.Nodes
 	wanted.AddIf(now.CommitMax >= now.CommitMin+farBehindOps, e.config.Replica)
-	for node := range (e.node.Members().Nodes() &^ members.Only(e.config.Replica)).All {
+	for node := range (e.mayHold() &^ members.Only(e.config.Replica)).All {
 		// Keep nothing if a member needs a checkpoint. That member would have to fetch the whole kept log
 		// before it accepts the checkpoint that precedes that log.
 		if peer, _ := e.conditionOf(node); peer.Blank || peer.NeedsCheckpoint {
@@ -71,6 +71,13 @@ func (e *Engine) wantsLog(now *vsr.Standing) bool {
 		}
 	}
 	return false
+}
+
+// mayHold returns the members for whose sake this node may keep its log. A reader that is down is
+// not among them: no quorum needs it back, so it is not worth a voter's disk space.
+func (e *Engine) mayHold() members.Nodes {
+	list := e.node.Members()
+	return list.Nodes() &^ (list.Readers() &^ e.node.Up())
 }
 
 // delaysRelease reports whether the log still has ops that the newest checkpoint covers.

@@ -69,6 +69,8 @@ type Applier struct {
 	// index is the index of the last command in the machine's state, or 0 if that is not known. A
 	// state with index 0 need not be empty (first_state.go).
 	index uint64
+	// loaded is the op of the checkpoint that was loaded last, or 0.
+	loaded wire.Op
 	// indexChecked is set once the machine has reported the right index after several commands.
 	indexChecked bool
 	// origin describes the state before the first command.
@@ -114,6 +116,16 @@ func NewApplier(newMachine func() (*Machine, error), log *slog.Logger) *Applier 
 
 // Last returns the last op that the applier has executed, and its timestamp.
 func (a *Applier) Last() (wire.PrepareID, uint64) { return a.last, a.timestamp }
+
+// Index returns the index of the last command in the machine's state. The checkpoint of a machine
+// in memory does not record that index. After such a checkpoint and until the next command, Index
+// returns the highest index that a command of the checkpoint can have.
+func (a *Applier) Index() uint64 {
+	if a.index > 0 || a.loaded == 0 {
+		return a.index
+	}
+	return uint64(a.loaded+1)<<indexBits - 1
+}
 
 // Ahead reports whether the machine has commands of ops after [Applier.Last].
 func (a *Applier) Ahead() bool { return opOf(a.index) > a.last.Op }
@@ -194,7 +206,7 @@ func (a *Applier) retire() error {
 // Errors: [ErrBehind]; [ErrDiverged]; statefile.ErrCorrupt; errors of the disk and of the machine.
 func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 	a.table = statemachine.NewSessions(&a.collector, sessionsConfig())
-	a.last, a.timestamp, a.files = s.Prepare, s.Timestamp, files
+	a.last, a.loaded, a.timestamp, a.files = s.Prepare, s.Prepare.Op, s.Timestamp, files
 	var manifest statefile.Manifest
 	if s.Prepare.Op > 0 {
 		var err error

@@ -3,10 +3,12 @@ package engine
 import (
 	"encoding/binary"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/storage/statefile"
 )
 
@@ -53,12 +55,17 @@ type condition struct {
 	Stuck bool
 }
 
-// conditions has the last condition of each node. Only the event loop uses it.
+// conditions has the last condition of each node. Only the event loop uses it, except for the
+// atomic fields.
 type conditions struct {
 	// last has the last message of each node, including this node.
 	last [vsr.ReplicaCountMax]condition
 	// at has the tick of each of those messages, or 0 if there was none.
 	at [vsr.ReplicaCountMax]uint64
+	// ready is the set of the members that have lately reported that they have caught up.
+	ready atomic.Uint32
+	// full is the set of the members that have lately reported that they lack disk space.
+	full atomic.Uint32
 }
 
 // conditionOf returns a node's last reported condition. It returns the zero value and false if
@@ -72,6 +79,28 @@ func (e *Engine) conditionOf(node wire.ReplicaID) (c condition, known bool) {
 		return condition{}, false
 	}
 	return e.conditions.last[node], true
+}
+
+// watchConditions runs at each tick, and publishes which members are ready or full. It forgets
+// the condition of a node that has left, because another node may get its number.
+func (e *Engine) watchConditions() {
+	var ready, full members.Nodes
+	nodes := e.node.Members().Nodes()
+	for node := range members.Below(members.NodesMax).All {
+		if !nodes.Has(node) {
+			e.conditions.at[node] = 0
+		}
+		c, known := e.conditionOf(node)
+		ready.AddIf(known && !c.Unready, node)
+		full.AddIf(c.Stuck, node)
+	}
+	e.conditions.ready.Store(uint32(ready))
+	e.conditions.full.Store(uint32(full))
+}
+
+// isReady reports whether a member had caught up at its last report. Any goroutine may call it.
+func (e *Engine) isReady(node wire.ReplicaID) bool {
+	return members.Nodes(e.conditions.ready.Load()).Has(node)
 }
 
 func (e *Engine) noteCondition(node wire.ReplicaID, c condition) {

@@ -22,6 +22,10 @@ import (
 // ignores the offers of the others. To the protocol those offers are lost messages. The node goes
 // on to the next peer when its sender neither reports a snapshot nor sends a chunk.
 //
+// A reader, a member that never votes, must not delay the voters. So it asks the primary only if
+// that is the only voter. A voter asks a reader last, because the reader may be
+// slow, and no node waits for a reader's snapshot before it begins its own.
+//
 // A peer reports a frozen snapshot only once it has written the first byte. If that takes longer
 // than a turn at every peer, no transfer can begin. Another turn of the same length does not help
 // under load: the peer has a newer checkpoint by then, and must start another snapshot. Turns
@@ -66,6 +70,9 @@ func (e *Engine) admitsChunk(m *wire.CheckpointChunk) bool {
 		return true
 	case m.IsOffer() && s.chosen: // An offer does not change or extend the turn.
 	case s.chosen && m.Checkpoint != s.wanted: // The core has no use for this late chunk.
+	case m.IsOffer() && e.spared().Has(m.Replica):
+		e.chooseSender()
+		return false
 	case m.IsOffer() && now.Status == vsr.StatusNormal && e.chooseSender():
 	// Give the turn to the message's sender if it already sends chunks, if this replica is not in
 	// status normal, or if chooseSender has found no peer.
@@ -78,7 +85,10 @@ func (e *Engine) admitsChunk(m *wire.CheckpointChunk) bool {
 // chooseSender picks the next peer of this round, or ends the round.
 func (e *Engine) chooseSender() (found bool) {
 	s := &e.sender
-	peers := e.usablePeers() &^ s.failed
+	peers := e.usablePeers() &^ s.failed &^ e.spared()
+	if readers := e.node.Members().Readers(); !readers.Has(e.config.Replica) && peers&^readers != 0 {
+		peers &^= readers
+	}
 	if backups := peers &^ members.Only(e.group.Host().Standing().Primary); backups != 0 {
 		peers = backups
 	}
@@ -88,6 +98,17 @@ func (e *Engine) chooseSender() (found bool) {
 	}
 	s.beginTurn(e.byBacklog(peers)[0], e.group.Ticks())
 	return true
+}
+
+// spared returns the peer that this node must not ask for a checkpoint, if there is one. That is
+// the primary, if this node is a reader with a machine on disk, and the cluster has another voter.
+func (e *Engine) spared() members.Nodes {
+	list := e.node.Members()
+	isReader, isOnDisk := list.Readers().Has(e.config.Replica), e.state.durable.Load()
+	if !isReader || !isOnDisk || list.Target().Voters.Count() == 1 {
+		return 0
+	}
+	return members.Only(e.group.Host().Standing().Primary)
 }
 
 // watchSender runs at each tick, and replaces a sender that is down or does nothing.
@@ -129,8 +150,8 @@ type exports struct {
 // node pauses, so that the fetching peer tries another sender first. It does not pause if it has no
 // usable peer.
 func (e *Engine) mayExport() bool {
-	s := &e.state
-	for node := range (e.node.Members().Nodes() &^ members.Only(e.config.Replica)).All {
+	s, list := &e.state, e.node.Members()
+	for node := range (list.Nodes() &^ list.Readers() &^ members.Only(e.config.Replica)).All {
 		if peer, _ := e.conditionOf(node); peer.Exporting && !s.freezes.Load() {
 			return false
 		}

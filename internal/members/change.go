@@ -100,11 +100,12 @@ func (l *List) checkFree(a Address, owner wire.ReplicaID) error {
 
 // Add makes the node at an address a learner, which gets the log but does not vote. When the node
 // has caught up, it becomes a voter in place of the voters in replaces. For a node that is leaving,
-// Add cancels the removal.
+// Add cancels the removal. A reader becomes a learner.
 func (l *List) Add(a Address, replaces Nodes) (*List, error) {
 	for old := range (replaces & l.Nodes()).All {
-		if m := l.Member(old); l.Role(m) == RoleLearner && m.Mesh != a.Mesh {
-			return nil, fmt.Errorf("node %d is a learner, expected a voter; remove it first", old)
+		m := l.Member(old)
+		if role := l.Role(m); (role == RoleLearner || role == RoleReader) && m.Mesh != a.Mesh {
+			return nil, fmt.Errorf("node %d is a %s, expected a voter; remove it first", old, role)
 		}
 		other := l.find(func(m *Member) bool { return m.Replaces.Has(old) && m.Mesh != a.Mesh })
 		if other != nil {
@@ -142,6 +143,24 @@ func (l *List) Add(a Address, replaces Nodes) (*List, error) {
 	return next, nil
 }
 
+// AddReader makes the node at an address a reader, which gets the log and never votes.
+func (l *List) AddReader(a Address) (*List, error) {
+	switch known := l.At(a.Mesh); {
+	case known == nil:
+	case known.Reader:
+		return l, nil
+	default:
+		return nil, fmt.Errorf("node %d at %s has the role %s, and cannot become a reader; remove it, "+
+			"and add it again with an empty directory", known.Node, a.Mesh, l.Role(known))
+	}
+	next, err := l.Add(a, 0)
+	if err != nil {
+		return nil, err
+	}
+	next.At(a.Mesh).Reader = true
+	return next, nil
+}
+
 // addAgain is Add for a mesh address that is already in the list. known is the member at that
 // address. It returns l if the request repeats an earlier one. Otherwise it cancels the member's
 // removal and updates which voters it replaces, or returns an error if the request contradicts the
@@ -153,12 +172,13 @@ func (l *List) addAgain(known *Member, a Address, replaces Nodes) (*List, error)
 	case known.Address != a, replaces.Has(known.Node), votesAlready:
 		return nil, fmt.Errorf("node %d has the address %s, expected that of a new node", known.Node,
 			a.Mesh)
-	case !known.Leaving && known.Replaces&l.Target().Voters == pending:
+	case !known.Leaving && !known.Reader && known.Replaces&l.Target().Voters == pending:
 		return l, nil
 	}
 	next := l.next()
 	next.keep(known.Node)
 	next.Member(known.Node).Replaces = pending
+	next.Member(known.Node).Reader = false
 	return next, nil
 }
 

@@ -6,7 +6,8 @@
 //
 // The views of a group are divided into epochs, each with one set of voters (epoch.go). A list has
 // the epochs that some group may still be in. The last is the target, to which each group moves by
-// itself. A member that is not a voter of a group's epoch is a learner in that group.
+// itself. A member that is not a voter of a group's epoch is a learner in that group. A reader is a
+// member that stays a learner in all groups, because it never proposes its own promotion.
 //
 // The package does no I/O. docs/explain/membership.md explains the design.
 //

@@ -23,6 +23,10 @@ type Member struct {
 	// left, and Since tells the two nodes apart.
 	Since uint64 `json:"since"`
 	Address
+	// Name is empty, or is unique among the members (name.go).
+	Name string `json:"name,omitempty"`
+	// Reader reports that the node gets the log like a learner, but does not become a voter.
+	Reader bool `json:"reader,omitempty"`
 	// Former is the node's mesh address before the last change of that address (a move). Peers try it
 	// too, because the new address may be a mistake. Correcting the mistake needs a quorum, which may
 	// need this node.
@@ -69,6 +73,23 @@ func (l *List) Nodes() (all Nodes) {
 		all |= Only(l.Members[i].Node)
 	}
 	return all
+}
+
+// Readers returns the members that stay without a vote.
+func (l *List) Readers() (readers Nodes) {
+	for i := range l.Members {
+		readers.AddIf(l.Members[i].Reader, l.Members[i].Node)
+	}
+	return readers
+}
+
+// ReadersLevel is the feature level from which a member can be a reader or have a name. A build
+// without that level would ignore both fields, so a reader would promote itself.
+const ReadersLevel = 8
+
+// NeedsReadersLevel reports whether the list has a reader or a name.
+func (l *List) NeedsReadersLevel() bool {
+	return l.find(func(m *Member) bool { return m.Reader || m.Name != "" }) != nil
 }
 
 // Member returns the member with a number, or nil.
@@ -130,7 +151,9 @@ func (l *List) Needed() (all Nodes) {
 }
 
 // Changing reports whether a change of members is in progress.
-func (l *List) Changing() bool { return len(l.Epochs) > 1 || l.Nodes() != l.Target().Voters }
+func (l *List) Changing() bool {
+	return len(l.Epochs) > 1 || l.Nodes()&^l.Readers() != l.Target().Voters
+}
 
 // Birth returns the epoch in which a group was created. It reports false for epoch 0, and for an
 // epoch that is retired.
@@ -150,6 +173,8 @@ type Role string
 const (
 	// RoleLearner fetches the data, and votes in no group yet.
 	RoleLearner Role = "learner"
+	// RoleReader gets the data, and stays without a vote.
+	RoleReader Role = "reader"
 	// RoleJoining votes in the target epoch, which some groups may not have reached.
 	RoleJoining Role = "joining"
 	// RoleVoter votes in all groups.
@@ -164,6 +189,8 @@ func (l *List) Role(m *Member) Role {
 	switch {
 	case m.Leaving:
 		return RoleLeaving
+	case m.Reader:
+		return RoleReader
 	case lacks(l.Target()):
 		return RoleLearner
 	case slices.ContainsFunc(l.Epochs, lacks):
@@ -209,8 +236,8 @@ func (l *List) check() error {
 		if e.Number > EpochMax || i > 0 && l.Epochs[i-1].Number >= e.Number {
 			return fmt.Errorf("epoch %d, expected rising numbers up to %d", e.Number, EpochMax)
 		}
-		if e.Voters == 0 || e.Voters&^l.Nodes() != 0 {
-			return fmt.Errorf("epoch %d: expected voters that are members", e.Number)
+		if e.Voters == 0 || e.Voters&^l.Nodes() != 0 || e.Voters&l.Readers() != 0 {
+			return fmt.Errorf("epoch %d: expected voters that are members, and no readers", e.Number)
 		}
 	}
 	return l.Founding.check()

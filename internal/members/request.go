@@ -2,6 +2,7 @@ package members
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -31,6 +32,10 @@ type Request struct {
 	Action Action `json:"action"`
 	Node   int    `json:"node"`
 	Address
+	// Name, if it is set, becomes the name of the node at Address. Reader applies to ActionAdd, and
+	// keeps the node from becoming a voter. Only the library offers both, so no client can send them.
+	Name   string `json:"-"`
+	Reader bool   `json:"-"`
 	// Configured applies to ActionAddress. It is set if the node's own configuration has the new
 	// address, so that the node already runs there. The list then does not record the old address in
 	// [Member].Former, and a later configuration can move the node back to it.
@@ -45,9 +50,20 @@ func (r *Request) namesNode() bool {
 	return r.Action == ActionRemove || r.Action == ActionReplace || r.Action == ActionAddress
 }
 
+// NeedsReadersLevel reports whether the request's change needs [ReadersLevel].
+func (r *Request) NeedsReadersLevel() bool { return r.Reader || r.Name != "" }
+
 // Apply returns the list after the request's change, or the same list if the change has begun
 // already.
 func (r *Request) Apply(l *List) (*List, error) {
+	changed, err := r.applyAction(l)
+	if err != nil {
+		return nil, err
+	}
+	return l.withName(changed, r.Mesh, r.Name)
+}
+
+func (r *Request) applyAction(l *List) (*List, error) {
 	node := wire.ReplicaID(r.Node)
 	if r.namesNode() && (r.Node < 0 || r.Node >= NodesMax) {
 		return nil, fmt.Errorf("node %d is no member, expected one of %v", r.Node, l.Nodes())
@@ -56,6 +72,9 @@ func (r *Request) Apply(l *List) (*List, error) {
 	case ActionList:
 		return l, nil
 	case ActionAdd:
+		if r.Reader {
+			return l.AddReader(r.Address)
+		}
 		return l.Add(r.Address, 0)
 	case ActionRemove:
 		return l.Remove(node)
@@ -113,8 +132,12 @@ type Status struct {
 	// Since is [Member].Since.
 	Since uint64 `json:"since"`
 	Address
-	Role      Role `json:"role"`
-	Reachable bool `json:"reachable"`
+	Name      string `json:"name,omitempty"`
+	Role      Role   `json:"role"`
+	Reachable bool   `json:"reachable"`
+	// Silent is how long the reporting node has heard nothing from this one. Only the library shows
+	// it.
+	Silent time.Duration `json:"-"`
 	// Replaces is the member whose place this node is taking, or nil.
 	Replaces *int `json:"replaces,omitempty"`
 	// GroupsLeft counts the groups whose data the node still has to fetch, or that it has not yet seen
@@ -153,6 +176,10 @@ func (r *Request) Done(report *Report) (bool, error) {
 	switch {
 	case adds && (added == nil || added.Role == RoleLeaving):
 		return false, fmt.Errorf("the node at %s has been removed meanwhile", r.Mesh)
+	case adds && r.Reader != (added.Role == RoleReader):
+		return false, fmt.Errorf("the node at %s has got the role %s meanwhile", r.Mesh, added.Role)
+	case adds && r.Reader:
+		return added.Reachable, nil
 	case adds:
 		oldLeaves := r.Action == ActionReplace && old != nil && old.Role == RoleLeaving
 		return added.Role == RoleVoter && !oldLeaves, nil

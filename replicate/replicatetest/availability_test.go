@@ -142,7 +142,7 @@ func (d *drill) install(n *node) {
 	require.NoError(d.t, err)
 	fill := func(disk storage.Disk, cluster wire.ClusterID) ([]superblock.GroupState, error) {
 		require.NoError(d.t, statefile.Store{Disk: disk, Group: groups.First}.Copy(&manifest, &data))
-		require.NoError(d.t, datadir.PinLevel(disk, engine.LevelMax))
+		require.NoError(d.t, datadir.PinLevel(disk, engine.AutomaticLevel))
 		state, err := (&recovery.Part{Snapshot: image.Snapshot}).WriteSnapshot(disk, cluster)
 		return []superblock.GroupState{state}, err
 	}

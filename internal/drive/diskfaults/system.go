@@ -54,8 +54,8 @@ func Systems() []*System {
 	replicated.Name, replicated.replicated = "replicated", true
 	return []*System{
 		&persisted, &replicated,
-		{Name: "library", groups: 1, level: engine.LevelMax, software: newLibraryInMemory},
-		{Name: "durable", groups: 1, level: engine.LevelMax, software: newLibraryOnDisk},
+		{Name: "library", groups: 1, level: engine.AutomaticLevel, software: newLibraryInMemory},
+		{Name: "durable", groups: 1, level: engine.AutomaticLevel, software: newLibraryOnDisk},
 	}
 }
 

@@ -17,6 +17,10 @@ func ListToJoin(address string, listings []Listing) (*members.List, error) {
 		own := l.List.At(address)
 		switch {
 		case own == nil:
+		case l.List.Needed() == members.Only(own.Node) && len(l.List.Members) > 1:
+			reason = fmt.Errorf("node %d at %s is the only voter, so no primary can give it the log; "+
+				"if its disk is lost, stop the other members, and use 'viewstamp rebuild' with their "+
+				"directories", own.Node, address)
 		case !Backed(l.List, own.Node, listings):
 			reason = ErrNotBacked
 		case newest == nil || l.List.Supersedes(newest):

@@ -64,6 +64,13 @@ func (d *Detector) updateLinks(connected Nodes, now *Verdict) {
 	now.Links = now.Hears &^ now.Deaf & connected
 }
 
+// JustHeard reports whether something has arrived from a peer before the last tick, directly or as
+// a relayed heartbeat. Call it like [Detector.Tick].
+func (d *Detector) JustHeard(peer wire.ReplicaID) bool {
+	r := &d.routes[peer]
+	return r.silent == 0 || r.reportAge == 0
+}
+
 // neighboursOf returns a node together with the peers to which it has links.
 func (d *Detector) neighboursOf(node wire.ReplicaID, now *Verdict) Nodes {
 	if node == d.self {

@@ -84,8 +84,9 @@
 // A cluster runs two releases during an upgrade, so a new message, operation or stored format needs
 // a feature level. The table in docs/how-to/upgrade.md lists the levels. If the last of them is not
 // released yet (see docs/reference/compatibility.md), use that level. Otherwise raise LevelMax in
-// both metadata/level.go and groups/node.go, add a row to that table, and update the level in the
-// commands and output of that page. Name the level with a constant, like failoverLevel in peers.go.
+// groups/node.go, and in metadata/level.go for the broker or engine/levels.go for the library. Add
+// a row to that table, and update the level in the commands and output of that page. Name the level
+// with a constant, like failoverLevel in peers.go.
 //
 //   - A message between nodes: send it only if Node.Holds reports its level.
 //   - A message between replicas: the core in impl/vsr does not know the level, so give it an input

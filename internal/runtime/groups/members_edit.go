@@ -203,6 +203,18 @@ func (n *Node) health(list *members.List) *tolerance.Health {
 // block.
 func (n *Node) Report() *members.Report { return n.report(n.Members()) }
 
+// Blocked returns why the change of members in a list cannot take its next step, or "". It does not
+// block.
+func (n *Node) Blocked(list *members.List) string {
+	if !list.Changing() {
+		return ""
+	}
+	if err := n.health(list).CheckProgress(list); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
 func (n *Node) report(list *members.List) *members.Report {
 	r := &members.Report{
 		Node: int(n.config.Replica), Version: list.Version, Epoch: list.Target().Number,
@@ -210,9 +222,7 @@ func (n *Node) report(list *members.List) *members.Report {
 	}
 	health := n.health(list)
 	r.Survives = health.Survives(list)
-	if err := health.CheckProgress(list); err != nil {
-		r.Blocked = err.Error()
-	}
+	r.Blocked = n.Blocked(list)
 	for range n.All {
 		r.Groups++
 	}
@@ -220,7 +230,7 @@ func (n *Node) report(list *members.List) *members.Report {
 		m := &list.Members[i]
 		status := members.Status{
 			Node: int(m.Node), Address: m.Address, Role: list.Role(m), Reachable: n.Reaches(m.Node),
-			Since: m.Since, Problem: health.Problem(m.Node),
+			Since: m.Since, Problem: health.Problem(m.Node), Name: m.Name, Silent: n.silence(m.Node),
 		}
 		for old := range m.Replaces.All {
 			status.Replaces = new(int(old))

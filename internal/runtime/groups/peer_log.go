@@ -37,10 +37,12 @@ func (n *Node) logPeers(now *detector.Verdict) {
 	}
 	told.degraded = now.Degraded
 	nodes := n.Members().Nodes()
-	heard := now.Hears
-	if n.Members().Changing() { // A node that joins is heard a moment before it hears this one.
-		heard &= now.Up
+	// A node that joins is heard a moment before it hears this one.
+	joining := n.Members().Readers()
+	if n.Members().Changing() {
+		joining = nodes
 	}
+	heard := now.Hears &^ (joining &^ now.Up)
 	told.met, told.lost = (told.met|heard)&nodes, told.lost&nodes
 	for node := range told.met.All {
 		log := n.config.Log.With("replica", node)

@@ -32,13 +32,12 @@ var ErrBusy = errors.New("another process uses it: stop that process, or give ea
 // Errors: superblock.ErrFormatted, superblock.Unreadable, [ErrBusy], a file that no data directory
 // has, and disk errors.
 func Format(directory string, id groups.Identity, level uint8) error {
-	return format(directory, id, level, func(storage.Disk) error { return nil })
+	return FormatWithList(directory, id, level, memberlist.Stored{})
 }
 
-// format is [Format] with a hook. It calls fill before the last write, which is the write that
-// makes the directory count as formatted.
-func format(
-	directory string, id groups.Identity, level uint8, fill func(storage.Disk) error,
+// FormatWithList is [Format], and also stores a member list, unless that is nil.
+func FormatWithList(
+	directory string, id groups.Identity, level uint8, list memberlist.Stored,
 ) (err error) {
 	if err := cmp.Or(CheckPlatform(), id.Check()); err != nil {
 		return fmt.Errorf("format: %w", err)
@@ -80,8 +79,8 @@ func format(
 	if err == nil {
 		err = multierr.Combine(roster.Erase(disk), memberlist.Erase(disk))
 	}
-	if err == nil {
-		err = fill(disk)
+	if err == nil && list.List != nil {
+		err = memberlist.Write(disk, list)
 	}
 	if err == nil && level > 1 {
 		err = datadir.PinLevel(disk, level)

@@ -147,6 +147,9 @@ func (h *Health) CheckProgress(list *members.List) error {
 	return nil
 }
 
+// ProblemFull is the [Health.Problem] of a member that lacks disk space.
+const ProblemFull = "has a full disk"
+
 // Problem describes the faulty disk, replica or link of a member that runs, in words that can
 // follow "the node". It returns "" for any other member.
 func (h *Health) Problem(node wire.ReplicaID) string {
@@ -159,7 +162,7 @@ func (h *Health) Problem(node wire.ReplicaID) string {
 	case h.Halted.Has(node):
 		return "has a replica that has halted; see its log"
 	case h.Full.Has(node):
-		return "has a full disk"
+		return ProblemFull
 	case unlinked != 0:
 		return fmt.Sprintf("has no link to node %v", unlinked)
 	}

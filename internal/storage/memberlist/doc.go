@@ -12,7 +12,7 @@
 //	offset  bytes
 //	     0     16  checksum of the rest
 //	    16      4  "VSML"
-//	    20      4  version of the format: 1, or 2 if the list has the cluster's identity
+//	    20      4  version of the format: 3 with a name or a reader; else 2 with an identity; else 1
 //	    24      8  the version of the list that added this node
 //	    32         the list, as JSON
 package memberlist

@@ -20,8 +20,10 @@ import (
 
 const (
 	// The magic numbers end with the version of the format. In version 2 the list includes the
-	// founding, which is the cluster's identity.
-	magic, magicFounded = "VSML\x01\x00\x00\x00", "VSML\x02\x00\x00\x00"
+	// founding, which is the cluster's identity. In version 3 a member has a name, or is a reader.
+	magic        = "VSML\x01\x00\x00\x00"
+	magicFounded = "VSML\x02\x00\x00\x00"
+	magicReaders = "VSML\x03\x00\x00\x00"
 
 	// A file has a checksum of all that follows, the magic, Stored.Since in 8 bytes, and the list.
 	checksumBytes = 16
@@ -43,12 +45,21 @@ type Stored struct {
 
 func checksumOf(b []byte) []byte { return u128.Append(nil, wire.ChecksumOf(b)) }
 
-func (s Stored) encode() []byte {
-	b := []byte(magic)
-	if s.List.Founded() {
-		b = []byte(magicFounded)
+// formatOf returns the magic number of the oldest format that can hold a list, and the feature
+// level that a build needs to read that format.
+func formatOf(list *members.List) (number string, level uint8) {
+	switch {
+	case list.NeedsReadersLevel():
+		return magicReaders, members.ReadersLevel
+	case list.Founded():
+		return magicFounded, members.FoundingLevel
 	}
-	b = append(binary.LittleEndian.AppendUint64(b, s.Since), s.List.Encode()...)
+	return magic, 1
+}
+
+func (s Stored) encode() []byte {
+	number, _ := formatOf(s.List)
+	b := append(binary.LittleEndian.AppendUint64([]byte(number), s.Since), s.List.Encode()...)
 	return append(checksumOf(b), b...)
 }
 
@@ -56,7 +67,8 @@ func decode(b []byte) (s Stored, err error) {
 	if len(b) < headerBytes || !slices.Equal(b[:checksumBytes], checksumOf(b[checksumBytes:])) {
 		return s, errors.New("its checksum does not match")
 	}
-	if found := string(b[checksumBytes:][:len(magic)]); found != magic && found != magicFounded {
+	found := string(b[checksumBytes:][:len(magic)])
+	if !slices.Contains([]string{magic, magicFounded, magicReaders}, found) {
 		return s, errors.New("it has the format of another release")
 	}
 	s.Since = binary.LittleEndian.Uint64(b[checksumBytes+len(magic):])
@@ -98,11 +110,11 @@ func readCopy(disk storage.Disk, name string) (Stored, error) {
 }
 
 // Write durably replaces both copies, one after the other. If the list has the cluster's identity
-// (its founding), Write first raises the directory's feature level. That keeps out earlier builds,
-// which would ignore the identity (R25).
+// (its founding), a name or a reader, Write first raises the directory's feature level. That keeps
+// out earlier builds, which would ignore those fields (R25).
 func Write(disk storage.Disk, s Stored) error {
-	if s.List.Founded() {
-		if err := datadir.PinLevel(disk, members.FoundingLevel); err != nil {
+	if _, level := formatOf(s.List); level > 1 {
+		if err := datadir.PinLevel(disk, level); err != nil {
 			return fmt.Errorf("store the member list: %w", err)
 		}
 	}

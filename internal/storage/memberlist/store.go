@@ -2,6 +2,7 @@ package memberlist
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -61,13 +62,19 @@ func (s *Store) Load() error {
 
 // withConfiguredAddresses returns a list as this node uses it. In a list of version 0, the
 // addresses come from this node's own configuration, if it has a configured list. Only the
-// cluster's identity (the founding) is taken from the argument, whose addresses are those of the
-// node that proposed that identity.
+// cluster's identity (the founding) and the names are taken from the argument, whose addresses are
+// those of the node that proposed that identity.
 func (s *Store) withConfiguredAddresses(list *members.List) *members.List {
-	if current := s.Current(); current != nil && list.Version == 0 {
-		return current.WithFounding(list.Founding)
+	current := s.Current()
+	if current == nil || list.Version > 0 {
+		return list
 	}
-	return list
+	configured := current.WithFounding(list.Founding)
+	configured.Members = slices.Clone(current.Members)
+	for i := range configured.Members {
+		configured.Members[i].Name = list.NameOf(configured.Members[i].Node)
+	}
+	return configured
 }
 
 // Current returns the newest list that is stored, and that has this node.

@@ -97,6 +97,9 @@ func (cs *calls) begin(b *boot, begun engine.Call) func(result []byte, err error
 	}
 	return func(result []byte, err error) {
 		c.returned, c.err = true, err
+		if err == nil && b.isReader() {
+			s.counts.readerCalls++
+		}
 		switch {
 		case s.failed(), s.ended, errors.Is(err, replicate.ErrNotApplied):
 		case c.Read && err == nil:

@@ -23,7 +23,8 @@
 // directions. Snapshots are frequent, and lagging nodes fetch them. In half of the runs, nodes are
 // also added, removed and replaced. Machines are slow or hang for seconds, the writer of a snapshot
 // fails, and Restore gets short reads. Then all faults end. In a third of the runs, most clients
-// use the same node, and their commands share requests.
+// use the same node, and their commands share requests. With [Test].Reader, each run also has a
+// member that never votes. It gets the same faults, and may be promoted, moved or removed.
 //
 // A [replicate.Durable] gets a real directory from [Test].Open. A crash leaves its files as they
 // are between two calls, without its Close. A power cut may reset the files to their state at the

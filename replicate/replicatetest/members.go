@@ -2,8 +2,11 @@ package replicatetest
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/engine"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 	"github.com/viewstamp/viewstamp/traces"
@@ -30,6 +33,7 @@ func (s *simulation) buildNodes() {
 	s.operator = testbed.NewOperator(s.cluster, testbed.OperatorConfig{
 		Software: s, Founders: members.Founders(clusterName, addresses), Rate: rate,
 		VotersMin: s.votersMin, VotersMax: 5, Random: testbed.NewRandom(source),
+		Reader: s.app.reader,
 	})
 }
 
@@ -83,9 +87,25 @@ func (s *simulation) Edit(id int, r members.Request, done func(*members.Report))
 		defer s.recoverDefect()
 		ctx, cancel := context.WithTimeout(b.lifetime, editTicks*tick)
 		defer cancel()
-		report, _ := b.engine.Runtime().Edit(ctx, &r) // The operator asks again.
+		report, err := b.engine.Edit(ctx, &r) // Without a report, the operator asks again.
+		if errors.Is(err, engine.ErrRefused) {
+			report = &members.Report{Refusal: err.Error()}
+		}
 		done(report)
 	})
+}
+
+// isReader reports whether the node is a reader, as far as it knows itself.
+func (b *boot) isReader() bool {
+	return b.engine.Runtime().Members().Readers().Has(wire.ReplicaID(b.ID))
+}
+
+// PeerLevel implements groups.Network. All nodes run this build.
+func (b *boot) PeerLevel(of wire.ReplicaID) uint8 {
+	if !b.Connected(of) {
+		return 0
+	}
+	return engine.LevelMax
 }
 
 // voters returns the nodes that are voters once the current change of members is complete.

@@ -47,6 +47,9 @@ type OperatorConfig struct {
 	// Hasty adds a second operator, who does not wait for the requests of the first, and loses some
 	// replies. Each request then names the version that it was decided on (R34).
 	Hasty bool
+	// Reader makes the operator add a reader whenever the cluster has none. Only the library has
+	// readers.
+	Reader bool
 }
 
 // request is a change that an operator has asked for, and has no answer to.
@@ -159,8 +162,15 @@ func (o *Operator) Tick() {
 		}
 	}
 	free := len(o.pending) == 0 || o.config.Hasty && len(o.pending) == 1
-	if free && list.Version >= o.awaited && !c.config.Injector.Healed() &&
-		c.config.Injector.Inject(o.config.Random, "member", Site{}, o.config.Rate, RateTicks) {
+	switch {
+	case !free || list.Version < o.awaited || c.config.Injector.Healed():
+	case o.config.Reader && list.Readers() == 0 && len(list.Members) < NodesMax:
+		o.addresses++
+		o.ask(list, &members.Request{
+			Action: members.ActionAdd, Reader: true, Node: int(list.Members[0].Node),
+			Address: Address(NodesMax + o.addresses),
+		})
+	case c.config.Injector.Inject(o.config.Random, "member", Site{}, o.config.Rate, RateTicks):
 		o.begin(list)
 	}
 	n := c.nodes[o.config.Random.IntN(len(c.nodes))]
@@ -183,12 +193,7 @@ func (o *Operator) begin(list *members.List) {
 	if r == nil {
 		return
 	}
-	o.pending = append(o.pending, &request{Request: *r})
-	if o.config.Hasty || o.unsure {
-		o.pending[len(o.pending)-1].Seen = &members.Seen{
-			ClusterID: list.ID, Version: list.Version, Since: list.Member(wire.ReplicaID(r.Node)).Since,
-		}
-	}
+	o.ask(list, r)
 	if !o.config.Hasty {
 		return
 	}
@@ -197,6 +202,16 @@ func (o *Operator) begin(list *members.List) {
 	} else if o.config.Random.Chance(1, 2) {
 		o.begin(list)
 	}
+}
+
+// ask adds a request that was decided on a list to the pending ones.
+func (o *Operator) ask(list *members.List, r *members.Request) {
+	if o.config.Hasty || o.unsure {
+		r.Seen = &members.Seen{
+			ClusterID: list.ID, Version: list.Version, Since: list.Member(wire.ReplicaID(r.Node)).Since,
+		}
+	}
+	o.pending = append(o.pending, &request{Request: *r})
 }
 
 // isOrphan reports whether a node can never learn of its removal, because all nodes that it knows
@@ -258,7 +273,7 @@ func (o *Operator) draw(list *members.List) *members.Request {
 	r := &members.Request{Node: int(m.Node), Address: Address(NodesMax + o.addresses)}
 	staying := 0
 	for _, other := range list.Members {
-		if !other.Leaving {
+		if !other.Leaving && !other.Reader {
 			staying++
 		}
 	}
@@ -268,7 +283,7 @@ func (o *Operator) draw(list *members.List) *members.Request {
 	switch choice := random.IntN(10); {
 	case choice == 0:
 		r.Action = members.ActionAddress
-	case m.Leaving && mayAdd:
+	case m.Leaving && mayAdd, m.Reader && mayAdd && choice >= 5:
 		r.Action, r.Address = members.ActionAdd, m.Address
 	case choice < 5 && (!mayCostVoter || voters.Count() > o.config.VotersMin):
 		r.Action, r.Address = members.ActionRemove, members.Address{}

@@ -15,9 +15,9 @@ import (
 
 // Only a service whose nodes change needs this file.
 //
-// PUT /members?add=ADDRESS, ?remove=NODE or both change the members. A caller of that route can
-// destroy the cluster, so clients must not reach it. It is served only at the address of -admin.
-// A new node needs no -format:
+// PUT /members?add=ADDRESS, ?remove=NODE or both change the members, and ?reader=ADDRESS adds one
+// that never votes. A caller of that route can destroy the cluster, so clients must not reach it.
+// It is served only at the address of -admin. A new node needs no -format:
 //
 //	kv -join 127.0.0.1:7003 -dir data3 -http 127.0.0.1:8003 127.0.0.1:7000
 
@@ -60,6 +60,8 @@ func change(node *replicate.Node[store], w http.ResponseWriter, r *http.Request)
 		err = node.RemoveMember(r.Context(), removed)
 	case added != "":
 		err = node.AddMember(r.Context(), added)
+	case r.FormValue("reader") != "":
+		err = node.AddReader(r.Context(), r.FormValue("reader"))
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusConflict)

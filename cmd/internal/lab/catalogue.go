@@ -104,6 +104,8 @@ var catalogue = []struct{ title, description string }{
 	{"power-replace", "a disk is replaced, and a minority of other nodes loses power before " +
 		"that node is back; all nodes must become ready, and keep the persisted " +
 		"topic"},
+	{"readers", "of two members without a vote, one is killed and one has a full disk; the voters " +
+		"must stay ready, and keep their primary"},
 	{"new", "all nodes have the default settings, and lose power once for each 8 s of -hold; a " +
 		"new topic without options must keep every message and offset"},
 	{"old", "as defaults-new, with a topic that the last release has created"},

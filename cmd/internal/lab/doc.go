@@ -30,7 +30,7 @@
 // writers append to a key each, and move to the next node after an error or 1.5 s. They leave out
 // the faults that need five nodes, the broker or its client; make lab LAB=kv ARGS=-list names the
 // rest. boltkv-power-minority, boltkv-power-all and boltkv-power-replace cut the power under
-// examples/boltkv, whose state is on disk.
+// examples/boltkv, whose state is on disk. kv-readers adds two members that never vote.
 //
 // # Verdict
 //

@@ -56,13 +56,22 @@ func (w kv) format(c *cluster, n *node, replaces bool) {
 	c.run(append([]string{c.Programs.Server, origin}, w.arguments(c, n)...)...)
 }
 
-func (kv) arguments(c *cluster, n *node) []string {
+func (w kv) arguments(c *cluster, n *node) []string {
 	arguments := []string{
 		fmt.Sprint("-self=", n.id), "-dir=" + n.directory, fmt.Sprint("-http=:", clientPort),
 		fmt.Sprint("-listen=:", meshPort), "-trace=" + c.traceOf(n),
 	}
-	for id := range c.nodes {
-		arguments = append(arguments, net.JoinHostPort(hostName(id), strconv.Itoa(meshPort)))
+	meshOf := func(n *node) string { return net.JoinHostPort(hostName(n.id), strconv.Itoa(meshPort)) }
+	if w.example == "kv" { // Only that example changes its members.
+		arguments = append(arguments, fmt.Sprint("-admin=:", adminPort))
+	}
+	if n.joins {
+		arguments = append(arguments, "-join="+meshOf(n))
+	}
+	for _, peer := range c.nodes {
+		if !peer.joins {
+			arguments = append(arguments, meshOf(peer))
+		}
 	}
 	return arguments
 }

@@ -28,6 +28,8 @@ type node struct {
 	namespaces uintptr
 	// stderr takes the node's log. It is the file logName unless a scenario sets another.
 	stderr *os.File
+	// joins is set if the node of examples/kv is not among the cluster's first nodes.
+	joins bool
 	// trace is the file for the steps of the present data directory.
 	trace string
 

@@ -108,6 +108,7 @@ func allTrials() (trials []trial) {
 			trials = append(trials, trial{s, "kv", 3})
 		}
 	}
+	trials = append(trials, trial{scenario{title: "kv-readers", run: deadAndFullReaders}, "kv", 3})
 	for _, s := range scenarios { // Only a power cut treats a machine on disk differently.
 		if strings.HasPrefix(s.title, "power-") && !s.brokerOnly {
 			s.title = "boltkv-" + s.title

@@ -9,6 +9,8 @@
 // # Limits
 //
 //   - Each snapshot must have the whole state, and not only the changes since the last one.
+//   - As with Raft, a start without a snapshot applies the whole log again. An FSM that keeps files
+//     must then begin empty, or skip the indexes that it has seen.
 //   - Log.Index rises with gaps, Log.Term is always 1, and Log.Extensions is empty.
 //   - The FSM gets one command at a time, and no changes of members. So the methods of
 //     raft.BatchingFSM and raft.ConfigurationStore are not called.

@@ -358,3 +358,19 @@ func TestANodeKeepsItsListenerWhileItHealsFromAnOldCopy(t *testing.T) {
 		assert.EqualValues(t, 1, listener.closes.Load())
 	})
 }
+
+// A program may pass all addresses that it knows. Its own listener accepts only after Open.
+func TestJoinDoesNotWaitForTheNodesOwnListener(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := onPipes(t, 2)
+		c.open(0, newCounter)
+		joining := c.configs[1]
+		joining.Dir = t.TempDir()
+		defer func() { _ = joining.Listener.Close() }()
+		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
+		defer cancel()
+		require.NoError(t, replicate.Join(ctx, joining, joining.Peers[1], joining.Peers...))
+		assert.NoError(t, ctx.Err())
+	})
+}

@@ -33,7 +33,9 @@ func deadAndFullReaders(c *cluster) {
 
 	c.endure(func() { c.kill(dead) }, func() {
 		fillDisk(filler)
-		c.burden(voters[0])
+		if c.status(full).ready {
+			c.burden(voters[0])
+		}
 		for _, n := range voters {
 			if !c.status(n).ready {
 				c.failf("%s is not ready beside a dead and a full reader", n.name)

@@ -115,7 +115,7 @@ func (c *comparison) open(s *memberlist.State, d uint8) directory {
 	require.NoError(c.t, opened.store.Load())
 	var err error
 	opened.roster, err = roster.Open(disk, roster.Config{
-		Self: self, Members: func() members.Nodes { return opened.store.Current().Nodes() },
+		Self: self, Members: opened.store.Current,
 		Replaces: s.Claims(d), Boot: uint64(d),
 	})
 	require.NoError(c.t, err)

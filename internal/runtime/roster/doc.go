@@ -7,7 +7,7 @@
 // admits another directory for a peer only if its generation is higher.
 //
 // Only a directory that was formatted as a replacement raises its generation, and only until a
-// view-change quorum of peers has recorded it. It cannot adopt a log before then (R16).
+// view-change quorum of voters has recorded it. It cannot adopt a log before then (R16).
 //
 // A copy of a member's configuration on an empty machine looks like a replacement too. A node
 // therefore records a directory only if it has answered at the member's address, and admits no

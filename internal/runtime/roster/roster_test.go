@@ -18,6 +18,8 @@ type cluster struct {
 	t     *testing.T
 	nodes int
 	boots uint64
+	// withoutVote has the learners and readers among the nodes.
+	withoutVote members.Nodes
 }
 
 type node struct {
@@ -40,10 +42,16 @@ func newCluster(t *testing.T, nodes int) (*cluster, []*node) {
 	return c, all
 }
 
+func (c *cluster) members() *members.List {
+	list := members.Founders("test", make([]members.Address, c.nodes))
+	list.Epochs[0].Voters &^= c.withoutVote
+	return list
+}
+
 func (c *cluster) format(replica wire.ReplicaID, replaces bool) *node {
 	return c.boot(&node{
 		disk: memdisk.New(1), config: roster.Config{
-			Self: replica, Members: func() members.Nodes { return members.Below(c.nodes) },
+			Self: replica, Members: c.members,
 			Replaces: replaces,
 		},
 	})
@@ -125,6 +133,23 @@ func TestAPeerThatMissedTheReplacementAdmitsItAndEndsOldConnections(t *testing.T
 	require.Equal(t, detector.Only(4), stale)
 }
 
+func TestAClaimEndsWithTheVotersAlthoughAMemberWithoutAVoteIsDown(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 4)
+	c.withoutVote = members.Only(3)
+	var replacements []*node
+	for range 2 {
+		replacement := c.format(2, true)
+		require.NoError(t, meet(replacement, nodes[0]))
+		require.NoError(t, meet(replacement, nodes[1]))
+		replacements = append(replacements, replacement)
+	}
+	require.ErrorIs(t, meet(replacements[0], nodes[0]), roster.ErrPeerDirectory,
+		"the first replacement has an outdated log")
+	require.NoError(t, meet(nodes[3], replacements[1]))
+	require.NoError(t, meet(c.format(3, true), nodes[0]))
+}
+
 func TestAReplacementMeetsAllPeersAgainAfterARaise(t *testing.T) {
 	t.Parallel()
 	c, nodes := newCluster(t, 3)
@@ -186,7 +211,7 @@ func TestAPowerCutKeepsTheIdentityThatABootHasSeen(t *testing.T) {
 	t.Parallel()
 	c := &cluster{t: t, nodes: 3, boots: 1}
 	n := &node{disk: memdisk.New(1), config: roster.Config{
-		Boot: 1, Members: func() members.Nodes { return members.Below(c.nodes) },
+		Boot: 1, Members: c.members,
 	}}
 	_, err := roster.Open(unsynced{n.disk}, n.config)
 	require.NoError(t, err)

@@ -47,7 +47,7 @@ func newDirectory(
 	disk := memdisk.New(1)
 	store := memberlist.New(disk, self, members.Founders("name", founders))
 	opened, err := roster.Open(disk, roster.Config{
-		Self: self, Boot: uint64(self) + 1, Members: store.Current().Nodes,
+		Self: self, Boot: uint64(self) + 1, Members: store.Current,
 	})
 	require.NoError(t, err)
 	return store, opened

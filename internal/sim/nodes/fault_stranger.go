@@ -36,7 +36,7 @@ func openParty(
 	node wire.ReplicaID, store *memberlist.Store, replaces bool, boot uint64,
 ) (party, error) {
 	opened, err := roster.Open(memdisk.New(boot), roster.Config{
-		Self: node, Members: func() members.Nodes { return store.Current().Nodes() },
+		Self: node, Members: store.Current,
 		Since: store.Since(), Replaces: replaces, Boot: boot,
 	})
 	return party{node, store, opened}, err

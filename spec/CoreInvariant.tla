@@ -114,7 +114,7 @@ FewDamagedVotes == \A v \in Views : Cardinality(DamagedVoters(v)) < ReplicationQ
 \* disks, but none between entering a view and the first vote for that view or a later one.
 NoHastyVote == ~hasty
 
-\* No change of voters is under way while an old copy asks for its view. The copy itself may be of
+\* No change of voters is in progress while an old copy asks for its view. The copy itself may be of
 \* any epoch.
 RecallsInNewestEpoch ==
   \A r \in Replicas : IsOldCopy(rep[r]) => \A c \in rep[r].confirmations : c.view >= newest

@@ -218,13 +218,13 @@ func (c *Cluster) report(replica int, events []vsr.Event) {
 // Packets lists what is under way, oldest first. The slice is the cluster's.
 func (c *Cluster) Packets() []Packet { return c.packets }
 
-// Resend puts packets that were taken under way again.
+// Resend returns packets that [Cluster.Take] has removed to the network.
 func (c *Cluster) Resend(packets []Packet) { c.packets = append(c.packets, packets...) }
 
 // Sent returns how many packets the replicas have sent.
 func (c *Cluster) Sent() int { return c.sent }
 
-// Take hands over what is under way; the caller keeps it from then on. The slice is valid
+// Take hands over the packets in flight; the caller keeps it from then on. The slice is valid
 // until the next input.
 func (c *Cluster) Take() []Packet {
 	taken := c.packets

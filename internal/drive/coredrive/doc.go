@@ -35,7 +35,7 @@
 //	Restart r1 marker corrupt_body=1@0
 //
 // The settings are the fields of [Run]: replicated, checkpoints, and voters=r0,r1 once for each
-// epoch. Version 2 adds down=r1. That replica stops for good after the last step, and the others
+// epoch. Version 2 adds down=r1. That replica stops permanently after the last step, and the others
 // must then execute a new write alone.
 //
 // A step has an action of Core, its replica, and its choices peer, view, op and votes. The name 2@1

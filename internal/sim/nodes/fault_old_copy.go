@@ -22,7 +22,7 @@ const copyTicks = 150
 type oldCopy struct {
 	// saved is the copy that waits to be put back, or nil.
 	saved *memdisk.Disk
-	// isPutBack is set from then until the disk has lost its mark for good.
+	// isPutBack is set from then until the disk has durably lost its mark.
 	isPutBack bool
 	// wasMarked is set once that mark has been durable.
 	wasMarked bool
@@ -36,7 +36,8 @@ func (p *process) injectOldCopy() {
 	case c.saved == nil:
 		if (s.schedule.Now+p.ID)%copyTicks == 0 && p.hasIntactFiles() {
 			var err error
-			if c.saved, err = p.Disk.Copy(s.options.Seed); err != nil {
+			c.saved, err = p.Disk.Copy(s.options.Seed)
+			if err != nil {
 				s.fail(FailInternal, "copy the disk of process %d: %v", p.ID, err)
 			}
 		}

@@ -31,7 +31,7 @@ func (s *Scope) victims() int { return max(s.Victims, 1) }
 func (s *Scope) bounds() [kinds]int {
 	return [kinds]int{
 		write: s.Writes, leave: s.ViewChanges, restart: s.Restarts, checkpoint: s.Checkpoints,
-		rot: s.CorruptBodies, loseTail: s.LostTails, losePower: s.PowerLosses, wipe: s.LostDisks,
+		corrupt: s.CorruptBodies, loseTail: s.LostTails, losePower: s.PowerLosses, wipe: s.LostDisks,
 	}
 }
 

@@ -136,7 +136,8 @@ func Search(ctx context.Context, scope Scope, defects vsr.Defects) (result Resul
 	x.add(first, step{})
 	for ; x.States < len(x.visits) && ctx.Err() == nil; x.States++ {
 		now := x.visits[x.States].state
-		if x.judge(&now); x.Failure != nil {
+		x.judge(&now)
+		if x.Failure != nil {
 			break
 		}
 		x.expand(&now)
@@ -207,7 +208,7 @@ func (x *search) take(from *state, s step) bool {
 	if s.kind > change {
 		next.used[s.kind]++
 	}
-	next.victims.AddIf(s.kind >= rot, s.replica)
+	next.victims.AddIf(s.kind >= corrupt, s.replica)
 	if int(next.used[s.kind]) > x.scope.bounds()[s.kind] || next.victims.Count() > x.scope.victims() {
 		return false
 	}
@@ -220,7 +221,8 @@ func (x *search) take(from *state, s step) bool {
 		to = x.compute(m)
 		x.moves[m] = to
 	}
-	if next.at[s.replica] = to[0]; s.kind == talk {
+	next.at[s.replica] = to[0]
+	if s.kind == talk {
 		next.at[s.peer] = to[1]
 	}
 	if next.at != from.at {
@@ -262,7 +264,7 @@ func (x *search) expand(from *state) {
 			x.take(from, step{kind: checkpoint, replica: r})
 		}
 		for op := now.Checkpoint + 1; op <= now.Head; op++ {
-			x.take(from, step{kind: rot, replica: r, op: uint8(op)})
+			x.take(from, step{kind: corrupt, replica: r, op: uint8(op)})
 			x.take(from, step{kind: loseTail, replica: r, op: uint8(op)})
 		}
 	}

@@ -22,7 +22,7 @@ const (
 	restart
 	checkpoint
 	// This kind and the later ones damage a disk.
-	rot
+	corrupt
 	loseTail
 	losePower
 	wipe
@@ -84,7 +84,7 @@ func (s step) takeAlone(c *sim.Cluster) {
 		c.Crash(r, nil)
 	case checkpoint:
 		c.CheckpointIfPossible(r)
-	case rot:
+	case corrupt:
 		c.Rot(r, wire.Op(s.op))
 	case loseTail:
 		c.LoseTail(r, wire.Op(s.op))

@@ -29,6 +29,9 @@
 // must trust it then. With [Options].Text, package diskeval also holds each boot and the whole run
 // to spec/Disk.tla.
 //
+// A boot must also find proof of lost writes if a WAL file with a synced batch is missing, and
+// must find none after a kill or a power loss (lost_writes.go).
+//
 // # Limits
 //
 // A case has one fault, or one power loss. The nodes have no sockets, and so neither the file lock

@@ -118,6 +118,9 @@ func (s *sweep) try(moment string, f *fault, before diskimage.Image) {
 		s.compare(t, disk)
 	}
 	if !t.failed() && t.refusal() == nil {
+		t.failure = checkProof(f, disk, t.hasProof())
+	}
+	if !t.failed() && t.refusal() == nil {
 		t.catchUp()
 	}
 	outcome, err := outcomeOf(t, f, before, disk.Image)

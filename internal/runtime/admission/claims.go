@@ -39,6 +39,22 @@ func (c *Claims) Note(from wire.ReplicaID, now time.Time) (claimants members.Nod
 	return claimants
 }
 
+// CheckUnverified returns an error if this node must stop because of a dialer of its own cluster
+// whose certificate it cannot verify. Without a key, a node verifies only the hosts of its own
+// member list, and adopts no list from another dialer. It usually gets the newer list by its own
+// dials. But a sole voter on a copy from before its cluster grew has no voter to dial, and would
+// serve alone without end. A dialer that has become a voter since shows such a copy.
+func CheckUnverified(m Meeting) error {
+	own, peer := m.Own.List, m.Peer.List
+	isSoleVoter := own.Needed() == members.Only(m.Own.Node)
+	if !isSoleVoter || !peer.Supersedes(own) || !peer.Needed().Has(m.Peer.Node) {
+		return nil
+	}
+	return fmt.Errorf("this data directory is an old copy from before node %d became a voter, and "+
+		"without a key it cannot verify that node; let this node join on an empty directory, and "+
+		advice.KeepDirectory, m.Peer.Node)
+}
+
 // CheckClaimants returns an error if this node must stop because of the claimants. A node that has
 // never served (isNew) stops for any claimant, since it has no data to lose. Any other node stops
 // only if the claimants outnumber its own cluster, so that one leftover machine cannot stop it.

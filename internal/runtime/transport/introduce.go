@@ -111,6 +111,8 @@ func (m *Mesh) admitDialer(conn net.Conn, meeting admission.Meeting) error {
 	if m.checkCertificate(conn, from) != nil {
 		if m.gate.IsStranger(meeting) {
 			m.noteStranger(from)
+		} else if err := admission.CheckUnverified(meeting); err != nil && m.config.Outgrown != nil {
+			m.config.Outgrown(err)
 		}
 		return &HandshakeError{VerdictReplica} // If this node's list is old, its own dials update it.
 	}

@@ -4,7 +4,22 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
+
+func TestTheWitnessHasAReadThatReturnsTogetherWithTheFailingOne(t *testing.T) {
+	t.Parallel()
+	b := registerHistory().during(5, 5, write("a")).during(5, 6, Operation{Kind: Read}).
+		during(6, 6, Operation{Kind: Read})
+	for i := range b.history.Operations {
+		o := &b.history.Operations[i]
+		o.Client, o.ID = 0, uint64(i)
+	}
+	w := mustCheck(t, &b.history, CheckOptions{}).Witness
+	require.NotNil(t, w.Conflict)
+	assert.Equal(t, uint64(2), w.Conflict.Second.ID)
+	assert.True(t, hasAll(w.pointers(), w.named()), "%v", w.Operations)
+}
 
 func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 	t.Parallel()
@@ -26,6 +41,16 @@ func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 		"a client calls at the time of its last return": {
 			oneClient, `it had taken effect after client 0's write("b")`,
 		},
+		"two stale reads return at one time": {
+			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
+				during(4, 9, read("a")).during(5, 9, read("a")).during(6, 20, write("c")),
+			`it read "a", but the register held "b" or "c"`,
+		},
+		"a stale read returns together with that of an unwritten value": {
+			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
+				during(4, 9, read("a")).during(5, 9, read("z")).during(6, 20, write("c")),
+			`it read "z", but the register held "b" or "c"`,
+		},
 		"a correct swap returns together with a wrong one": {
 			registerHistory().from(0, write("a")).
 				during(9, 12, cas("a", "b", false)).during(9, 12, cas("b", "c", true)).
@@ -37,6 +62,8 @@ func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 			t.Parallel()
 			report := mustCheck(t, &tc.history.history, CheckOptions{})
 			assert.Contains(t, report.Summary(), tc.says)
+			w := report.Witness
+			assert.True(t, hasAll(w.pointers(), w.named()), "%s\n%v", report.Summary(), w.Operations)
 		})
 	}
 }

@@ -109,7 +109,7 @@ func (t *tail) expected() (e expectation) {
 		return isNew, state
 	}
 	s.spec = &specification{model: t.spec.model, opaque: true, ties: t.spec.ties, machine: &probing}
-	history := reduce(s.spec, endsOpenAt(t.operations, t.failing.Return))
+	history := reduce(s.spec, t.known)
 	for len(e.values) == 0 || t.isWhole && len(e.values) < expectedMax {
 		found := s.search(history)
 		if found.verdict != Linearizable {

@@ -12,6 +12,9 @@ type tail struct {
 	operations []*Operation
 	// failing is the first operation that cannot be ordered. It is one of operations.
 	failing *Operation
+	// known has the operations as they were just after the return of failing. It lacks the results
+	// that arrived at the same time and count as later, because those may be wrong too.
+	known []*Operation
 	// isWhole is set if the tail has all operations of the key.
 	isWhole bool
 	// atCall is the state that the valid order has reached at the call of failing, or nil.
@@ -26,10 +29,13 @@ type tail struct {
 // slow, has customTailMargin instead.
 const tailMargin, customTailMargin = 64, 16
 
-// tailOf returns the tail of a key's operations. order is a valid order of the history just before
-// the return of failing. If it is nil, the tail is the whole history.
-func (s *shrinker) tailOf(operations, order []*Operation, failing *Operation) *tail {
-	t := &tail{shrinker: s, operations: operations, failing: failing, isWhole: true}
+// tailOf returns the tail of a key's operations. If no valid order before the failing operation is
+// known, the tail is the whole history.
+func (s *shrinker) tailOf(operations []*Operation, found location) *tail {
+	failing, order := found.failing, found.orderBefore()
+	t := &tail{
+		shrinker: s, operations: operations, failing: failing, known: found.history, isWhole: true,
+	}
 	if order == nil {
 		return t
 	}
@@ -54,7 +60,8 @@ func (s *shrinker) tailOf(operations, order []*Operation, failing *Operation) *t
 	shortened := *s
 	shortened.spec = s.spec.startingIn(start.state)
 	t.shrinker, t.isWhole = &shortened, false
-	t.operations = filter(operations, func(o *Operation) bool { return !early[identityOf(o)] })
+	isLate := func(o *Operation) bool { return !early[identityOf(o)] }
+	t.operations, t.known = filter(operations, isLate), filter(t.known, isLate)
 	return t
 }
 

@@ -33,7 +33,9 @@ func (r *rounds) witnessOf(i int) *Witness {
 	found := r.shrinkerFor(i).locate(operations, w.First, false)
 	if w.Conflict != nil && found.failing.Return == w.First.Return {
 		// Of the operations that return at one time, blame the one that is wrong by itself.
-		found.failing = recordedAs(of(w.First), operations)[0]
+		phantom := recordedAs(of(w.First), operations)
+		found.history = union(withoutResult(found.history, found.failing), phantom)
+		found.failing = phantom[0]
 	}
 	if identityOf(found.failing) != identityOf(w.First) {
 		w = r.witnessUpTo(i, found.failing, w.Reason)
@@ -147,7 +149,7 @@ func (s *shrinker) findCause(w *Witness, operations []*Operation, found location
 	if !budget.goesOn() {
 		return
 	}
-	t := budget.tailOf(operations, found.orderBefore(), found.failing)
+	t := budget.tailOf(operations, found)
 	if w.Conflict == nil {
 		w.Conflict = t.conflict()
 	}
@@ -175,6 +177,8 @@ func (s *shrinker) shrinkAround(w *Witness, history []*Operation) {
 	if hasAll(w.pointers(), s.pinned) {
 		return
 	}
+	// The conflict may name a read that returned together with w.First, which history lacks.
+	history = union(history, s.pinned)
 	// The old witness is a much shorter start than the history. It serves if the added operations
 	// neither remove its violation nor make another one.
 	start, isNear := history, false
@@ -186,7 +190,8 @@ func (s *shrinker) shrinkAround(w *Witness, history []*Operation) {
 		}
 		with, _ := s.ask(near)
 		without, _ := s.ask(withoutResult(near, w.First))
-		if isNear = with == Violation && without == Linearizable; isNear {
+		isNear = with == Violation && without == Linearizable
+		if isNear {
 			start = near
 		}
 	}

@@ -45,9 +45,8 @@ func (w world) check(t *testing.T, ops []lin.Operation, options lin.CheckOptions
 	} else {
 		var file bytes.Buffer
 		h := &lin.History{Model: w.model, Unit: lin.Steps, Operations: slices.Clone(ops)}
-		if err = lin.WriteHistory(&file, h); err == nil {
-			source, err = lin.LoadFrom(ctx, &file, "h.jsonl", lin.LoadOptions{})
-		}
+		require.NoError(t, lin.WriteHistory(&file, h))
+		source, err = lin.LoadFrom(ctx, &file, "h.jsonl", lin.LoadOptions{})
 	}
 	require.NoError(t, err)
 	result, err := source.Check(ctx, options)
@@ -91,7 +90,7 @@ var (
 	place        = regexp.MustCompile(`\((line|id) (\d+)\)`)
 	headlineOf   = regexp.MustCompile(`<p class="explanation">(.*)</p>`)
 	redOf        = regexp.MustCompile(`(?s)<li class="focus[^>]*>.*?<p>(line|id) (\d+)`)
-	registerHeld = regexp.MustCompile(`the register held(, for example,)? ([^;]*)`)
+	registerHeld = regexp.MustCompile(`the (?:register|key) held(, for example,)? ([^;]*)`)
 	wouldFit     = regexp.MustCompile(`would fit if (.*) had taken effect (before|after) (.*), but`)
 )
 
@@ -167,8 +166,12 @@ func (j *judgement) judgeFirst() {
 		j.passesUpTo(j.operations, j.first.Return-1) == lin.Violation)
 	if j.model == lin.Register || j.model == lin.KV {
 		witness := slices.Clone(j.result.Witness.Operations)
-		for i := range witness { // A witness may show a write as pending although its client went on.
-			witness[i].Client = i
+		for i, o := range witness { // A witness may show a write as pending although its client went on.
+			for k := i + 1; o.Open && k < len(witness); k++ {
+				if witness[k].Client == o.Client {
+					witness[k].Client = 1<<20 + i
+				}
+			}
 		}
 		j.mark("WITNESS PASSES", j.verdict(j.t, witness) == lin.Linearizable)
 		j.mark("INVENTED WITNESS", j.passesUpTo(witness, j.first.Return-1) == lin.Violation)
@@ -201,25 +204,39 @@ func (j *judgement) judgePair() {
 		}
 		return j.passesUpTo(changed, max(j.first.Return, wide.Return))
 	}
-	isApart := !passed.Open && passed.Return < moved.Call
+	isApart := precedes(passed, moved)
 	if m[2] == "after" {
-		isApart = moved.Return < passed.Call
+		isApart = precedes(moved, passed)
 	}
 	j.mark("pair", true)
 	j.mark("FALSE", !isApart || verdictWith(0) == lin.Violation)
-	j.mark("wider than needed", verdictWith(1) == lin.Linearizable)
+	isTied := moved.Return == passed.Call || passed.Return == moved.Call
+	j.mark("wider than needed", !isTied && verdictWith(1) == lin.Linearizable)
 }
 
-// judgeExpected checks the values that a register is said to have held during a read.
+// precedes reports whether the times or a client's own order put a before b.
+func precedes(a, b lin.Operation) bool {
+	return !a.Open && (a.Return < b.Call || a.Client == b.Client && a.ID < b.ID)
+}
+
+// judgeExpected checks the values that a register or a key is said to have held during a read.
 func (j *judgement) judgeExpected() {
 	m := registerHeld.FindStringSubmatch(j.result.Explanation())
-	if m == nil || j.first.Kind != lin.Read {
+	if m == nil || j.first.Kind != lin.Read && j.first.Kind != lin.Get {
 		return
 	}
 	j.mark("expected", true)
-	values := map[lin.Value]bool{{}: true}
+	values := map[lin.Value]bool{}
 	for _, o := range j.operations {
-		values[o.Input.Value], values[o.Input.To] = true, true
+		if o.Kind == j.first.Kind {
+			values[o.Output.Value] = true
+		} else {
+			values[o.Input.Value], values[o.Input.To] = true, true
+		}
+	}
+	values[lin.Value{}] = true
+	if j.model == lin.KV { // Its key begins with the empty text.
+		delete(values, lin.Value{})
 	}
 	for v := range values {
 		isListed := strings.Contains(m[2], v.String())
@@ -228,10 +245,26 @@ func (j *judgement) judgeExpected() {
 		}
 		changed := slices.Clone(j.operations)
 		changed[j.first.ID].Output.Value = v
-		verdict := j.passesUpTo(changed, j.first.Return)
+		verdict := j.verdict(j.t, j.untilReturnOfFirst(changed))
 		j.mark("FALSE VALUE", isListed && verdict == lin.Violation)
 		j.mark("MISSING VALUE", !isListed && verdict == lin.Linearizable)
 	}
+}
+
+// untilReturnOfFirst is upTo without the results that arrive together with that of the blamed
+// operation, and whose calls came later.
+func (j *judgement) untilReturnOfFirst(operations []lin.Operation) []lin.Operation {
+	known := j.upTo(operations, j.first.Return)
+	for i, o := range known {
+		order := cmp.Or(cmp.Compare(o.Call, j.first.Call), o.Client-j.first.Client,
+			cmp.Compare(o.ID, j.first.ID))
+		hasResult := slices.Contains(j.reads, o.Kind) || o.Kind == lin.CAS
+		if !o.Open && o.Return == j.first.Return && order > 0 && hasResult {
+			known[i] = pending(o)
+			known[i].Client = 1<<20 + i
+		}
+	}
+	return known
 }
 
 // judgeOtherForms compares the JSON and the page with the text.
@@ -308,13 +341,17 @@ func (w world) judgeViolations(t *testing.T, fault string, size, n int, counts m
 	for try, found := uint64(0), 0; try < uint64(6*n) && found < n; try++ {
 		random := newRandom(name.Sum64(), *firstSeed+try)
 		p := plant(random, w, fault, size, random.IntN(4))
+		if random.IntN(2) == 0 {
+			p.coarsen()
+		}
 		if p.culprits == nil || w.verdict(t, p.operations) != lin.Violation {
 			continue
 		}
 		found++
 		r := w.check(t, p.operations, lin.CheckOptions{})
 		for _, m := range w.judge(t, p, r) {
-			if counts[m]++; m == strings.ToUpper(m) && counts[m] == 1 {
+			counts[m]++
+			if m == strings.ToUpper(m) && counts[m] == 1 {
 				t.Errorf("%s: %s among %d operations, try %d, planted %v:\n%.1500s", m, fault, size, try,
 					p.operations[p.culprits[0]], r)
 			}

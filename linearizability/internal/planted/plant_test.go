@@ -81,7 +81,8 @@ func runWithFault(r *rand.Rand, w world, fault string, size int) (p planted) {
 		}
 		if next != s {
 			past = append(past, next)
-			if ahead--; ahead >= 0 {
+			ahead--
+			if ahead >= 0 {
 				apply(next, p.culprits[0])
 			}
 		}
@@ -108,7 +109,8 @@ func (p planted) addTimes(r *rand.Rand, w world, timeouts int) {
 		o.ID, o.Key = uint64(i), "x"
 		o.Call = (moment-1-r.Int64N(spread))*32 + int64(i%16)
 		o.Return = (moment+1+r.Int64N(spread))*32 + 16 + int64(i%16)
-		if o.Client = slices.IndexFunc(free, func(t int64) bool { return t < o.Call }); o.Client < 0 {
+		o.Client = slices.IndexFunc(free, func(t int64) bool { return t < o.Call })
+		if o.Client < 0 {
 			o.Client, free = len(free), append(free, 0)
 		}
 		free[o.Client] = o.Return
@@ -116,6 +118,15 @@ func (p planted) addTimes(r *rand.Rand, w world, timeouts int) {
 			!slices.Contains(p.culprits, i) {
 			*o, free[o.Client], timeouts = pending(*o), 1<<62, timeouts-1
 		}
+	}
+}
+
+// coarsen reads the times from a clock that ticks once in two operations, so that many are equal.
+func (p planted) coarsen() {
+	const tick = 2 * 10 * 32
+	for i := range p.operations {
+		p.operations[i].Call /= tick
+		p.operations[i].Return /= tick
 	}
 }
 

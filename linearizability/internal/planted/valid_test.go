@@ -51,7 +51,8 @@ func (l casLoad) history(seed uint64) *lin.History {
 		if o.Client = slices.IndexFunc(free, func(t int64) bool { return t < o.Call }); o.Client < 0 {
 			o.Client, free = len(free), append(free, 0)
 		}
-		if free[o.Client] = o.Return; timesOut {
+		free[o.Client] = o.Return
+		if timesOut {
 			o, free[o.Client] = pending(o), 1<<62
 		}
 		h.Operations = append(h.Operations, o)

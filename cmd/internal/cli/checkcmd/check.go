@@ -114,7 +114,10 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags) error {
 	if err := f.validateTold(command); err != nil {
 		return err
 	}
-	if err := f.validateLimits(command, f.lacksModel(manifest)); err != nil {
+	if err := f.validateLimits(command); err != nil {
+		return err
+	}
+	if err := f.refuseLimitsOfTLC(command, f.lacksModel(manifest)); err != nil {
 		return err
 	}
 	if err := t.Outputs(command, nil, outputFlags...); err != nil {

@@ -42,19 +42,39 @@ func (l *limits) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&l.resume, "resume", "", "continue the search saved in this file")
 }
 
-// validateLimits refuses limits where they mean nothing. The command that saved a search still
-// gives a verdict if the module has lost its Go model.
-func (f *checkFlags) validateLimits(command *cobra.Command, lacksModel bool) error {
-	l := f.limits
-	var flag string
+// flagOfGoEngine returns one of the given flags that only the Go engine has, or "".
+func (l *limits) flagOfGoEngine() string {
 	switch {
 	case l.save != "":
-		flag = "--save"
+		return "--save"
 	case l.resume != "":
-		flag = "--resume"
+		return "--resume"
 	case l.memory != 0:
-		flag = "--memory"
+		return "--memory"
 	}
+	return ""
+}
+
+// refuseLimitsOfTLC refuses the flags of the Go engine if TLC runs. The command that saved a search
+// still gives a verdict if a built-in module has lost its Go model.
+func (f *checkFlags) refuseLimitsOfTLC(command *cobra.Command, lacksModel bool) error {
+	switch flag := f.limits.flagOfGoEngine(); {
+	case flag == "" || f.engine == runner.EngineGo:
+		return nil
+	case !lacksModel:
+		return cli.Usage(command, "%s works only with --engine go", flag)
+	case f.limits.resume != "" && f.own.spec == "":
+		return nil
+	default:
+		return cli.Usage(command, "%s needs a Go model, but only TLC can check this spec; remove %[1]s",
+			flag)
+	}
+}
+
+// validateLimits refuses limits where they mean nothing.
+func (f *checkFlags) validateLimits(command *cobra.Command) error {
+	l := f.limits
+	flag := l.flagOfGoEngine()
 	if l.time < 0 {
 		return cli.Usage(command, "--time %v: expected a positive duration", l.time)
 	}
@@ -64,13 +84,9 @@ func (f *checkFlags) validateLimits(command *cobra.Command, lacksModel bool) err
 	if flag == "" {
 		return nil
 	}
-	modes := f.modes()
-	switch {
-	case len(modes) > 0:
+	if modes := f.modes(); len(modes) > 0 {
 		return cli.Usage(command,
 			"%s cannot be combined with %s; use it with --cfg or --bug", flag, modes[0])
-	case f.engine != runner.EngineGo && (!lacksModel || l.resume == ""):
-		return cli.Usage(command, "%s works only with --engine go", flag)
 	}
 	if info, err := os.Stat(l.save); l.save != "" && l.save != cli.Dash && err == nil && info.IsDir() {
 		return cli.Usage(command, "--save %s is a folder, expected a file", l.save)

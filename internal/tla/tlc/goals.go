@@ -26,6 +26,11 @@ type Goal struct {
 //
 // The registers are far above those that a spec would use. Tick differs at each use, so a step that
 // changes nothing is tested too.
+//
+// TLC tests its invariants and action properties also after a step that an ACTION_CONSTRAINT
+// forbids. Under such a constraint, the action property of a goal therefore tests the constraint
+// too, and the invariant of a goal tests only the initial states. Versions of TLC give those the
+// level 0 or 1, so IsInitial keeps the first level that it has seen.
 const (
 	watchedModule = "ViewstampWatched"
 	watchName     = "ViewstampWatch"
@@ -35,10 +40,13 @@ EXTENDS Naturals, TLC
 Ticks == 60000
 Hits == 60001
 Shown == 60002
-HitsOf(g) == 60003 + g
+SecondLevel == 60003
+HitsOf(g) == 60004 + g
 Reset(n) == \A i \in Ticks..HitsOf(n) : TLCSet(i, 0)
 Count(i) == TLCSet(i, TLCGet(i) + 1)
 Tick(i) == IF Count(i) THEN TLCGet(i) ELSE 0
+IsInitial == IF TLCGet(SecondLevel) = 0 THEN TLCSet(SecondLevel, TLCGet("level") + 1)
+             ELSE TLCGet("level") < TLCGet(SecondLevel)
 IsOpen(g) == TLCGet(HitsOf(g)) = 0
 Hit(g) == Count(HitsOf(g)) /\ Count(Hits) /\ PrintT(<<"` + watchName + `", g>>)
 AllShown(n) == IF TLCGet(Shown) = TLCGet(Hits) THEN TRUE
@@ -53,7 +61,7 @@ var (
 	hitLine     = regexp.MustCompile(`^<<"` + watchName + `", (\d+)>>`)
 	watchLine   = regexp.MustCompile(`[Ll]ine (\d+), col[^\n]* (?:in|of module) ` + watchedModule)
 	watchFailed = regexp.MustCompile(`Evaluating (?:invariant|action property) ` + watchName +
-		`(\d+) failed\. ?`)
+		`(\d+)\w* failed\. ?`)
 	watchPlace = regexp.MustCompile(watchedModule + `\.tla:\d+: | ?line \d+, col \d+ to line \d+, ` +
 		`col \d+ of module ` + watchedModule)
 )
@@ -74,24 +82,45 @@ func (j Job) watched() Job {
 		if isAction {
 			formula, keyword = "[]["+formula+"]_(ViewstampW!Tick(ViewstampW!Ticks))", tlccfg.Property
 		}
-		text += "\n" + name + " == " + formula
+		text += " " + name + " == " + formula
 		j.Config += "\n" + keyword + " " + name + "\n"
 		j.lazy = append(j.lazy, name)
 	}
+	constraints := tlccfg.Parse(j.Config).Names("ACTION_CONSTRAINT")
 	for i, goal := range j.Goals {
-		watch(i, fmt.Sprintf("IF ViewstampW!IsOpen(%d) THEN (IF %s THEN ViewstampW!Hit(%[1]d) "+
-			"ELSE TRUE) ELSE TRUE", i, goal.Name), goal.IsAction)
+		text += "\n"
+		switch {
+		case goal.IsAction:
+			watch(i, hitIf(i, append([]string{goal.Name}, constraints...)...), true)
+		case len(constraints) == 0:
+			watch(i, hitIf(i, goal.Name), false)
+		default:
+			watch(i, hitIf(i, "ViewstampW!IsInitial", goal.Name), false)
+			watch(fmt.Sprint(i, "After"), hitIf(i, append([]string{goal.Name + "'"}, constraints...)...),
+				true)
+		}
 	}
 	if j.showsRuns() {
+		text += "\n"
 		allShown := fmt.Sprintf("ViewstampW!AllShown(%d)", len(j.Goals))
 		watch("States", allShown, false)
-		if slices.ContainsFunc(j.Goals, func(goal Goal) bool { return goal.IsAction }) {
+		isAction := func(goal Goal) bool { return goal.IsAction }
+		if len(constraints) > 0 || slices.ContainsFunc(j.Goals, isAction) {
 			watch("Steps", allShown, true)
 		}
 	}
 	j = j.extended(watchedModule, text, lists.Map(j.Goals, func(g Goal) string { return g.Name })...)
 	j.Files[watchModule+".tla"] = []byte(watchText)
 	return j
+}
+
+// hitIf returns a formula that notes the first hit of a goal if all conditions hold.
+func hitIf(goal int, conditions ...string) string {
+	formula := fmt.Sprintf("ViewstampW!Hit(%d)", goal)
+	for _, condition := range slices.Backward(conditions) {
+		formula = fmt.Sprintf("IF %s THEN (%s) ELSE TRUE", condition, formula)
+	}
+	return fmt.Sprintf("IF ViewstampW!IsOpen(%d) THEN (%s) ELSE TRUE", goal, formula)
 }
 
 // errAllReached ends a search by several workers, each of which knows only its own hits.

@@ -100,11 +100,19 @@ var goalComment = regexp.MustCompile(`^\\\*[ \t]*REACH[ \t]+(\w+)\s*$`)
 // Goals returns the names in the comments "\* REACH Name" that stand alone on their lines.
 func (c Config) Goals() (names []string) {
 	for _, comment := range c.Comments {
-		before := c.Text[strings.LastIndex(c.Text[:comment.At], "\n")+1 : comment.At]
-		match := goalComment.FindStringSubmatch(comment.Text)
-		if match != nil && strings.TrimSpace(before) == "" && !slices.Contains(names, match[1]) {
-			names = append(names, match[1])
+		if name := c.goalOf(comment); name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// goalOf returns the goal that a comment names, or "".
+func (c Config) goalOf(comment cfgfile.Word) string {
+	before := c.Text[strings.LastIndex(c.Text[:comment.At], "\n")+1 : comment.At]
+	match := goalComment.FindStringSubmatch(comment.Text)
+	if match == nil || strings.TrimSpace(before) != "" {
+		return ""
+	}
+	return match[1]
 }

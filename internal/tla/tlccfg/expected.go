@@ -39,6 +39,13 @@ var (
 	beginsWithExpect = regexp.MustCompile(`(?i)^\W*expect`)
 )
 
+// The comments that the user may take for a goal ([Config.Goals]).
+var (
+	beginsWithReach = regexp.MustCompile(`(?i)^\W*reach\b`)
+	// reachesName captures the word after REACH.
+	reachesName = regexp.MustCompile(`^\\\*\s*REACH\W+(\w+)`)
+)
+
 // Expectation is what the comments of a cfg expect.
 type Expectation struct {
 	// Property is the property whose violation is expected, or "". It may also be Deadlock,
@@ -46,12 +53,22 @@ type Expectation struct {
 	Property string
 	// Unread has the lines of the comments that begin with "expect", and are in no known form.
 	Unread []int
+	// UnreadGoals has the lines of the comments that begin with the word "reach", and are no goals.
+	UnreadGoals []int
 }
 
 // Expected reads the comments. definitions returns the names that the modules define. An error
 // begins with the line's number.
 func (c Config) Expected(definitions func() []string) (e Expectation, err error) {
 	for _, comment := range c.Comments {
+		if beginsWithReach.MatchString(comment.Text) && c.goalOf(comment) == "" {
+			match := reachesName.FindStringSubmatch(comment.Text)
+			if match != nil && slices.Contains(definitions(), match[1]) {
+				return Expectation{}, fmt.Errorf(`%d: this comment names %s, but is no goal; write `+
+					`"\* REACH %[2]s" alone on its line`, c.Line(comment), match[1])
+			}
+			e.UnreadGoals = append(e.UnreadGoals, c.Line(comment))
+		}
 		if !beginsWithExpect.MatchString(comment.Text) {
 			continue
 		}

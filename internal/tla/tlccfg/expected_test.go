@@ -62,6 +62,32 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 	}
 }
 
+func TestACommentThatResemblesAGoalIsNotIgnored(t *testing.T) {
+	t.Parallel()
+	read := func(comment string) (Expectation, error) {
+		return Parse("INVARIANT Alone\n" + comment).Expected(func() []string { return []string{"Done"} })
+	}
+	for _, comment := range []string{
+		`\* REACH: Done`, `\* REACH Done \* why`, `\* REACH Done, Other`, `INIT Init \* REACH Done`,
+	} {
+		_, err := read(comment)
+		assert.ErrorContains(t, err, `2: this comment names Done, but is no goal`, comment)
+	}
+	for _, comment := range []string{
+		`\* REACH: Dnoe`, `\* reach Done`, `\* Reach Done in two steps`, `(* REACH Done *)`,
+		`\* \* REACH Done`, `\* REACH`, `\* REACH x > 1`,
+	} {
+		got, err := read(comment)
+		assert.NoError(t, err, comment)
+		assert.Equal(t, Expectation{UnreadGoals: []int{2}}, got, comment)
+	}
+	for _, comment := range []string{`\* REACH Done`, `\* Reachable states`, `\* We reach Done`} {
+		got, err := read(comment)
+		assert.NoError(t, err, comment)
+		assert.Zero(t, got, comment)
+	}
+}
+
 func TestAViolationNeedsNoNameIfTheCfgHasOneProperty(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{

@@ -36,6 +36,20 @@ func TestReachDecidesAGoalOnlyWhereAnInvariantWouldBeDecided(t *testing.T) {
 	})
 }
 
+func TestAStepThatAnActionConstraintForbidsReachesNoGoal(t *testing.T) {
+	t.Parallel()
+	const missed = "within the ACTION_CONSTRAINT"
+	passed, failed := cli.StatusPassed, cli.StatusFailed
+	expectReports(t, map[string]report{
+		"goals --cfg Shut":                                    {failed, missed, ""},
+		"goals --cfg Shut --reach Open":                       {failed, missed, ""},
+		`goals --cfg Express --reach door="open"`:             {passed, "is reached in state 5", ""},
+		"goals --cfg Express --reach floor=0":                 {passed, "is reached in state 1", ""},
+		"goals --cfg Express --reach Undefined":               {cli.StatusUsage, "it must be", "Viewstamp"},
+		`goals --cfg Narrow --reach ~Low --reach door#"shut"`: {failed, "~Low is reached in state 3", ""},
+	})
+}
+
 func TestAGoalOfACfgJoinsItsSearch(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{
@@ -45,6 +59,8 @@ func TestAGoalOfACfgJoinsItsSearch(t *testing.T) {
 		"goals --cfg Early":     {cli.StatusFailed, "not checked: goal OpenAtTop", ""},
 		"goals --cfg Misspelt":  {cli.StatusUsage, "did you mean OpenAtTop", ""},
 		"goals --cfg Undefined": {cli.StatusUsage, `: \* REACH Undefined: it must be`, "REACH Down"},
+		"goals --cfg Remark":    {cli.StatusUsage, "Remark.cfg:4: this comment names MovesOpen", ""},
+		"goals --cfg Prose":     {cli.StatusPassed, "Prose.cfg:4: this comment has no effect", ""},
 
 		"goals --cfg Goals --simulate --walks 1": {cli.StatusUndecided, "not checked: goal Open", ""},
 	})

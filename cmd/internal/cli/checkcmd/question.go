@@ -138,6 +138,10 @@ func (q *question) read(path string, f folder) error {
 		q.notes = append(q.notes, fmt.Sprintf(`%s:%d: this comment has no effect; to expect a `+
 			`violation, write "\* EXPECT NAME" or "\* EXPECTED TO FAIL"`, path, line))
 	}
+	for _, line := range expectation.UnreadGoals {
+		q.notes = append(q.notes, fmt.Sprintf(`%s:%d: this comment has no effect; to add a goal, `+
+			`write "\* REACH NAME" alone on its line`, path, line))
+	}
 	config, err := parseConfig(path, text)
 	hasGoals := len(tlccfg.Parse(text).Goals()) > 0
 	if err != nil || q.expected != "" || hasGoals || config.String() != q.cfg.Config.String() {

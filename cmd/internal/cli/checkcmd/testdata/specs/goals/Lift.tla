@@ -21,4 +21,7 @@ Faulty == Next \/ Jump
 Rush == door = "shut" /\ floor > 5 /\ floor' = 0 /\ UNCHANGED door
 Hasty == Next \/ Rush
 Random == floor' = RandomElement(0..1) /\ UNCHANGED door
+Closed == door = "shut" /\ Low
+StaysShut == door' = "shut"
+OpensAtTop == door' = "open" => floor = Top
 ====

@@ -44,6 +44,16 @@ func TestTheSentMessagesAreThoseThatAStepAdds(t *testing.T) {
 		"tupleQueue":  {[]string{`[["b",2]]`}, []string{`[[],["b",2]]`, `null`}},
 		"idle":        {[]string{`null`, `[]`, `{}`}, []string{`[1]`}},
 		"numberLinks": {[]string{`{"2":["a"]}`, `[[],["a"]]`}, []string{`{"1":["a"]}`, `["a"]`, `null`}},
+		"tupleLinks": {
+			[]string{`{"2":[2]}`, `[[],[2]]`}, []string{`null`, `[[2]]`, `[2]`, `{"1":[2]}`},
+		},
+		"busyLinks":    {[]string{`{"1":[3]}`, `[[3],[]]`}, []string{`null`, `{"1":[1,3]}`}},
+		"drainedLinks": {[]string{`null`, `{}`, `[[],[]]`}, []string{`{"2":[2]}`, `[[],[2]]`}},
+		"tupleSets":    {[]string{`{"2":[3]}`, `{"1":[1],"2":[3]}`}, []string{`null`, `{"1":[3]}`}},
+		"tupleGrid": {
+			[]string{`{"2":{"1":[2]}}`, `[[[],[]],[[2],[]]]`}, []string{`null`, `{"1":{"2":[2]}}`},
+		},
+		"token": {[]string{`[["b",2]]`}, []string{`null`, `[["a",1]]`}},
 		"nestedLinks": {
 			[]string{`{"p":{"q":["a"]}}`, `{"p":{"q":["a"],"p":[]},"q":null,"r":[]}`},
 			[]string{`{"q":{"p":["a"]}}`, `{"p":{"q":["a"]},"r":["a"]}`, `{"p":["a"]}`},

@@ -40,6 +40,34 @@ final class Network {
     if (function != null && hasLinks(initial, after)) {
       return compareLinks(link, initial, before, function, sent);
     }
+    List<Value> states = Arrays.asList(initial, before == null ? after : before, after);
+    if (!mayHaveLinks(states)) {
+      return compareMessages(link, initial, before, after, sent);
+    }
+    if (sent.isMap() || states.stream().anyMatch(Network::hasEmptyItem)) {
+      return compareLinks(link, initial, before, function, sent);
+    }
+    return compareEitherWay(link, initial, before, function, sent);
+  }
+
+  /**
+   * Accepts both readings of a tuple of collections. The step from <<<<1>>, <<2>>>> to <<<<2>>,
+   * <<3>>>> may add one message to each of two links, or the message <<3>> to one queue. A step of
+   * a queue moves each item, so the gains are those of links if some item has gained nothing.
+   */
+  private boolean compareEitherWay(
+      String link, Value initial, Value before, FcnRcdValue after, Pattern sent) {
+    Network links = new Network();
+    Network queue = new Network();
+    boolean fits = links.compareLinks(link, initial, before, after, sent);
+    fits |= queue.compareMessages(link, initial, before, after, sent);
+    gains.addAll(links.gains.size() < after.values.length ? links.gains : queue.gains);
+    return fits;
+  }
+
+  private boolean compareMessages(
+      String link, Value initial, Value before, Value after, Pattern sent) {
+    FcnRcdValue function = Json.function(after);
     Value[] members = function == null ? Json.members(after) : null;
     boolean isBag = function != null && isBag(after) && !isQueue(initial, function);
     Value[] added;
@@ -123,10 +151,32 @@ final class Network {
     if (first == null || first.values.length == 0) {
       return false;
     }
-    // <<<<"ping", 1>>>> is a queue with one message, and <<<<>>, <<>>>> has two links.
+    // <<<<>>, <<>>>> has two links. For a tuple with contents, see mayHaveLinks.
     boolean isWrittenAsTuple = initial instanceof TupleValue;
     return Arrays.stream(first.values)
         .allMatch(part -> isWrittenAsTuple ? isEmpty(part) : isCollection(part));
+  }
+
+  /**
+   * Reports whether the values are sequences of collections, and have one length. Links keep their
+   * number, so a sequence that grows or shrinks is a queue, whose messages may be tuples.
+   */
+  private static boolean mayHaveLinks(List<Value> values) {
+    Set<Integer> lengths = new HashSet<>();
+    for (Value v : values) {
+      FcnRcdValue function = Json.function(v);
+      if (function == null
+          || !Json.countsFrom(1, Json.keys(function))
+          || !Arrays.stream(function.values).allMatch(Network::isCollection)) {
+        return false;
+      }
+      lengths.add(function.values.length);
+    }
+    return lengths.size() == 1 && !lengths.contains(0);
+  }
+
+  private static boolean hasEmptyItem(Value v) {
+    return Arrays.stream(Json.function(v).values).anyMatch(Network::isEmpty);
   }
 
   private static boolean isCollection(Value v) {

@@ -19,7 +19,8 @@ var specs string
 // The tests run in a temporary folder, because each failure is saved below the working one.
 func TestMain(m *testing.M) {
 	var err error
-	if specs, err = filepath.Abs("testdata"); err != nil {
+	specs, err = filepath.Abs("testdata")
+	if err != nil {
 		log.Fatal(err)
 	}
 	dir, err := os.MkdirTemp("", "spectest-")

@@ -132,7 +132,8 @@ func run(t testing.TB, path string, start func() Driver, o Options) (report stri
 // test checks the driver's names, and then drives the code.
 func (p *program) test(t testing.TB, tools *tlc.Tools, spec *stepper.Spec) (_ string, err error) {
 	spec.Inputs = p.actionNames()
-	if p.outline, err = stepper.ReadOutline(t.Context(), tools, spec); err != nil {
+	p.outline, err = stepper.ReadOutline(t.Context(), tools, spec)
+	if err != nil {
 		return "", inGo(err)
 	}
 	if err := p.check(spec); err != nil {
@@ -238,7 +239,7 @@ func (s *session) conclude(summary behave.Summary, mayBeUntaken []string) (strin
 		return "", errors.New("nothing was compared, because the code has reported no variable and " +
 			"sent no message")
 	}
-	lines := []string{fmt.Sprintf("%s: the code follows the spec on the inputs of %s, in %d "+
+	lines := []string{fmt.Sprintf("%s: the code follows the spec on %s, in %d "+
 		"behaviours with %d forbidden inputs",
 		spec.Module, summary.Coverage(), summary.Behaviours, s.tally.Forbidden)}
 	if s.tally.Skipped > 0 {

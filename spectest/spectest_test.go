@@ -71,8 +71,8 @@ func TestCodeMustSendWhatItsStepAddsToAQueueOrABag(t *testing.T) {
 	longtest.Skip(t)
 	needTLC(t)
 	for _, c := range []struct{ network, bug, want string }{
-		{"links", "", "on the inputs of all"},
-		{"acks", "", "on the inputs of all"},
+		{"links", "", "on all"},
+		{"acks", "", "on all"},
 		{"links", "one link", `"op_number":1}] to links[2]`},
 		{"links", "gap", `has applied[`},
 		{"acks", "two acks", `but the spec adds [{"kind":"ack"}] to acks`},
@@ -130,8 +130,37 @@ func TestCorrectCodePassesAndEachInstanceIsClosed(t *testing.T) {
 		d.Close = func() { open-- }
 	}), spectest.Options{})
 	assert.True(t, hasPassed, text)
-	assert.Contains(t, text, "Till: the code follows the spec on the inputs of all 16 steps")
+	assert.Contains(t, text, "Till: the code follows the spec on all 16 steps")
 	assert.Zero(t, open)
+}
+
+func TestOnlyTheOutcomesThatTheCodeChoosesAreCovered(t *testing.T) {
+	t.Parallel()
+	needTLC(t)
+	hasPassed, text := outcome(t, "Die.cfg", func() spectest.Driver {
+		shown := 0
+		return spectest.Driver{
+			Actions: map[string]any{"Roll": nil, "Show": func() { shown = 1 }},
+			State:   func() any { return map[string]int{"shown": shown} },
+		}
+	}, spectest.Options{Hidden: []string{"face"}, Assume: []string{"Show"}})
+	assert.True(t, hasPassed, text)
+	assert.Contains(t, text, "the code follows the spec on 2 of the 8 steps")
+}
+
+func TestCodeThatPicksItsOwnMessageIsToldTheRemedy(t *testing.T) {
+	t.Parallel()
+	needTLC(t)
+	start := func() spectest.Driver {
+		return spectest.Driver{
+			Actions: map[string]any{"Send": func() []int { return []int{2} }},
+			State:   func() any { return struct{}{} },
+		}
+	}
+	hasPassed, text := outcome(t, "Pick.cfg", start, spectest.Options{Network: "msgs"})
+	assert.False(t, hasPassed, text)
+	assert.Contains(t, text, "so it must send nothing new;")
+	assert.Contains(t, text, `fits another choice than that in "with"`)
 }
 
 func TestAPanicIsShrunkAndSavedAndThenRunsFirst(t *testing.T) {
@@ -139,7 +168,8 @@ func TestAPanicIsShrunkAndSavedAndThenRunsFirst(t *testing.T) {
 	needTLC(t)
 	start := tillWith(func(s *till, d *spectest.Driver) {
 		d.Actions["Toggle"] = func() {
-			if s.IsOpen = !s.IsOpen; s.IsOpen {
+			s.IsOpen = !s.IsOpen
+			if s.IsOpen {
 				panic("stuck")
 			}
 		}

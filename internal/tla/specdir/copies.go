@@ -54,7 +54,10 @@ func (f Folder) WithStatement(module, statement, flag string) Folder {
 	for _, at := range moduleBound.FindAllStringIndex(code, -1) {
 		if code[at[0]] == '-' {
 			depth++
-		} else if depth--; depth == 0 {
+			continue
+		}
+		depth--
+		if depth == 0 {
 			before := text[:at[0]]
 			longer := slices.Concat(before, []byte("\n"+statement+"\n"), text[at[0]:])
 			return f.edited(module, longer, func(e *edits) {

@@ -83,7 +83,8 @@ func outlineOf(text []byte) (o outline) {
 		o.definitions = append(o.definitions, match[1])
 	}
 	_, o.opened = importsOf(code)
-	if o.isUntranslated = isUntranslated(text, code, o.definitions); o.isUntranslated {
+	o.isUntranslated = isUntranslated(text, code, o.definitions)
+	if o.isUntranslated {
 		o.definitions = slices.Concat(o.definitions, translatedNames, []string{"Termination"})
 		for _, match := range definition.FindAllSubmatch(text, -1) {
 			o.definitions = append(o.definitions, string(match[1]))

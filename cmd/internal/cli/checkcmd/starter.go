@@ -48,7 +48,8 @@ func (f folder) starterCfg(ctx context.Context, module string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if f.Folder, err = pluscal.Translate(ctx, tools, f.Folder, module); err != nil {
+	f.Folder, err = pluscal.Translate(ctx, tools, f.Folder, module)
+	if err != nil {
 		return "", err
 	}
 	text, err := tools.Export(ctx, tlc.Job{Files: f.Modules, Module: module, ClassPath: f.ClassPath})

@@ -40,7 +40,7 @@ In a stored run, a Restart says what happens to the disk. 2@1 is op 2 of view 1.
   corrupt_end, corrupt_snapshot  the bytes behind the log are corrupt, or each snapshot is
 
 A run is undecided if one of its faults strikes nothing. With version=2 and down=r1 in its first
-line, r1 stops for good after the last step, and the other hosts must execute a new write.`
+line, r1 stops permanently after the last step, and the other hosts must execute a new write.`
 
 // defaultWalks take about three seconds.
 const defaultWalks = 500

@@ -122,7 +122,8 @@ func (w *walker) walk(stepsMax int, isGreedy bool) (walk, error) {
 		}
 		action := w.actionOf(step)
 		k.states, k.actions = append(k.states, step.To), append(k.actions, action)
-		if k.taken[action]++; k.taken[action] == 1 {
+		k.taken[action]++
+		if k.taken[action] == 1 {
 			length = len(k.states)
 		}
 	}

@@ -32,7 +32,8 @@ func (s *Stepper) askOnce(request []byte, answer any) error {
 	if err != nil {
 		return err
 	}
-	if m.bytes += len(request) + len(line); m.bytes > memoBytesMax {
+	m.bytes += len(request) + len(line)
+	if m.bytes > memoBytesMax {
 		clear(m.answers)
 		m.bytes = 0
 	}

@@ -212,27 +212,49 @@ func (c *clientOrder) predecessors(candidates []candidate) map[*Operation][]*Ope
 		}
 	}
 	before := map[*Operation][]*Operation{}
-	for _, ch := range c.chains(timed) {
+	for _, ch := range c.chains(filter(timed, func(o *Operation) bool { return !o.Open })) {
 		for i, group := range ch.groups[1:] {
 			for _, o := range group {
 				before[o] = ch.groups[i]
 			}
 		}
 	}
+	c.addPending(before, timed)
 	if len(c.timeouts) > 0 {
 		c.addTimeouts(before, timed)
 	}
 	return before
 }
 
+// moment is a time of one client.
+type moment struct {
+	client int
+	time   int64
+}
+
+// addPending adds to before the predecessors of each pending operation. Such an operation precedes
+// nothing, so it is left out of its chain. That matters in a prefix of a history, where an
+// operation may be pending although its client has called the next one at the same time.
+func (c *clientOrder) addPending(before map[*Operation][]*Operation, operations []*Operation) {
+	called := map[moment][]*Operation{}
+	for _, o := range operations {
+		if o.Open {
+			called[moment{o.Client, o.Call}] = append(called[moment{o.Client, o.Call}], o)
+		}
+	}
+	for _, earlier := range operations {
+		for _, o := range called[moment{earlier.Client, earlier.Return}] {
+			if c.precedes(earlier, o) {
+				before[o] = append(before[o], earlier)
+			}
+		}
+	}
+}
+
 // addTimeouts adds to before the predecessor of each tied timeout. That is the operation of the
 // same client that returned at the time of the timeout's call. An operation with a duration of zero
 // does not count, because it may have come after that call.
 func (c *clientOrder) addTimeouts(before map[*Operation][]*Operation, operations []*Operation) {
-	type moment struct {
-		client int
-		time   int64
-	}
 	returned := map[moment]*Operation{}
 	for _, o := range operations {
 		if !o.Open && o.Call < o.Return {

@@ -7,14 +7,18 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestTheWitnessHasAReadThatReturnsTogetherWithTheFailingOne(t *testing.T) {
-	t.Parallel()
-	b := registerHistory().during(5, 5, write("a")).during(5, 6, Operation{Kind: Read}).
-		during(6, 6, Operation{Kind: Read})
+func byOneClient(b *builder) *builder {
 	for i := range b.history.Operations {
 		o := &b.history.Operations[i]
 		o.Client, o.ID = 0, uint64(i)
 	}
+	return b
+}
+
+func TestTheWitnessHasAReadThatReturnsTogetherWithTheFailingOne(t *testing.T) {
+	t.Parallel()
+	b := byOneClient(registerHistory().during(5, 5, write("a")).during(5, 6, Operation{Kind: Read}).
+		during(6, 6, Operation{Kind: Read}))
 	w := mustCheck(t, &b.history, CheckOptions{}).Witness
 	require.NotNil(t, w.Conflict)
 	assert.Equal(t, uint64(2), w.Conflict.Second.ID)
@@ -23,12 +27,8 @@ func TestTheWitnessHasAReadThatReturnsTogetherWithTheFailingOne(t *testing.T) {
 
 func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 	t.Parallel()
-	oneClient := registerHistory().during(0, 1, write("a")).during(1, 2, read("b")).
-		during(2, 3, write("b"))
-	for i := range oneClient.history.Operations {
-		o := &oneClient.history.Operations[i]
-		o.Client, o.ID = 0, uint64(i)
-	}
+	oneClient := byOneClient(registerHistory().during(0, 1, write("a")).during(1, 2, read("b")).
+		during(2, 3, write("b")))
 	for name, tc := range map[string]struct {
 		history *builder
 		says    string
@@ -40,6 +40,11 @@ func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 		},
 		"a client calls at the time of its last return": {
 			oneClient, `it had taken effect after client 0's write("b")`,
+		},
+		"a client calls twice at the time of its last return": {
+			byOneClient(registerHistory().during(0, 1, write("a")).during(1, 2, read("b")).
+				during(2, 2, cas("c", "d", false)).during(2, 3, write("b"))),
+			`it read "b", but the register held "a";`,
 		},
 		"two stale reads return at one time": {
 			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).

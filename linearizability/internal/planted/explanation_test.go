@@ -165,15 +165,10 @@ func (j *judgement) judgeFirst() {
 	j.mark("WRONG FIRST", j.passesUpTo(j.operations, j.first.Return) == lin.Linearizable ||
 		j.passesUpTo(j.operations, j.first.Return-1) == lin.Violation)
 	if j.model == lin.Register || j.model == lin.KV {
-		witness := slices.Clone(j.result.Witness.Operations)
-		for i, o := range witness { // A witness may show a write as pending although its client went on.
-			for k := i + 1; o.Open && k < len(witness); k++ {
-				if witness[k].Client == o.Client {
-					witness[k].Client = 1<<20 + i
-				}
-			}
-		}
-		j.mark("WITNESS PASSES", j.verdict(j.t, witness) == lin.Linearizable)
+		// A witness may show a write as pending although its client went on.
+		witness := withNewClients(j.result.Witness.Operations)
+		j.mark("WITNESS PASSES", j.verdict(j.t, witness) == lin.Linearizable &&
+			!goesOnAtOnce(j.result.Witness.Operations))
 		j.mark("INVENTED WITNESS", j.passesUpTo(witness, j.first.Return-1) == lin.Violation)
 	}
 }
@@ -225,6 +220,9 @@ func (j *judgement) judgeExpected() {
 	if m == nil || j.first.Kind != lin.Read && j.first.Kind != lin.Get {
 		return
 	}
+	if strings.Contains(m[2], "...") { // The report has shortened a value.
+		return
+	}
 	j.mark("expected", true)
 	values := map[lin.Value]bool{}
 	for _, o := range j.operations {
@@ -254,17 +252,41 @@ func (j *judgement) judgeExpected() {
 // untilReturnOfFirst is upTo without the results that arrive together with that of the blamed
 // operation, and whose calls came later.
 func (j *judgement) untilReturnOfFirst(operations []lin.Operation) []lin.Operation {
-	known := j.upTo(operations, j.first.Return)
+	known := slices.DeleteFunc(j.upTo(operations, j.first.Return), func(o lin.Operation) bool {
+		return precedes(j.first, o)
+	})
 	for i, o := range known {
 		order := cmp.Or(cmp.Compare(o.Call, j.first.Call), o.Client-j.first.Client,
 			cmp.Compare(o.ID, j.first.ID))
 		hasResult := slices.Contains(j.reads, o.Kind) || o.Kind == lin.CAS
 		if !o.Open && o.Return == j.first.Return && order > 0 && hasResult {
 			known[i] = pending(o)
-			known[i].Client = 1<<20 + i
 		}
 	}
-	return known
+	return withNewClients(known)
+}
+
+// goesOnAtOnce reports whether a client calls an operation at the time at which it has called a
+// pending one. No valid history can state the order of that client's operations.
+func goesOnAtOnce(operations []lin.Operation) bool {
+	return slices.ContainsFunc(operations, func(a lin.Operation) bool {
+		return a.Open && slices.ContainsFunc(operations, func(b lin.Operation) bool {
+			return b.Client == a.Client && b.Call == a.Call && b.ID > a.ID
+		})
+	})
+}
+
+// withNewClients replaces each client that goes on after a pending operation by a new one.
+func withNewClients(operations []lin.Operation) []lin.Operation {
+	changed := slices.Clone(operations)
+	for i := range changed {
+		for k := i + 1; changed[i].Open && k < len(changed); k++ {
+			if changed[k].Client == changed[i].Client {
+				changed[k].Client = 1<<20 + i
+			}
+		}
+	}
+	return changed
 }
 
 // judgeOtherForms compares the JSON and the page with the text.

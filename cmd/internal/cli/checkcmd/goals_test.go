@@ -39,13 +39,13 @@ func TestReachDecidesAGoalOnlyWhereAnInvariantWouldBeDecided(t *testing.T) {
 func TestAStepThatAnActionConstraintForbidsReachesNoGoal(t *testing.T) {
 	t.Parallel()
 	const missed = "within the ACTION_CONSTRAINT"
-	passed, failed := cli.StatusPassed, cli.StatusFailed
+	passed, failed, bad := cli.StatusPassed, cli.StatusFailed, cli.StatusUsage
 	expectReports(t, map[string]report{
 		"goals --cfg Shut":                                    {failed, missed, ""},
 		"goals --cfg Shut --reach Open":                       {failed, missed, ""},
 		`goals --cfg Express --reach door="open"`:             {passed, "is reached in state 5", ""},
 		"goals --cfg Express --reach floor=0":                 {passed, "is reached in state 1", ""},
-		"goals --cfg Express --reach Undefined":               {cli.StatusUsage, "it must be", "Viewstamp"},
+		"goals --cfg Express --reach Undefined":               {bad, "it must be", "Viewstamp"},
 		`goals --cfg Narrow --reach ~Low --reach door#"shut"`: {failed, "~Low is reached in state 3", ""},
 	})
 }

@@ -25,7 +25,7 @@ func stepOf(call steplog.Call, from, to stepper.State) followedStep {
 }
 
 // add takes a run that has passed. fitting has the moves that fit the answer to each input. A
-// program that hides a variable may fit several, and each counts unless a later answer rules it out.
+// program that hides a variable may fit several. Each counts unless a later answer rules it out.
 func (f followed) add(inputs []*steplog.Event, fitting [][]move) {
 	var continued map[stepper.State]bool
 	for i, moves := range slices.Backward(fitting) {

@@ -158,6 +158,17 @@ func TestAfterTheOnlyVoterIsLostRecoverUsesAReader(t *testing.T) {
 	require.Equal(t, 1, countAt(restoredNode(t, file, newCounter), 0))
 }
 
+func TestAReaderRefusesToMoveThePrimarysRole(t *testing.T) {
+	t.Parallel()
+	c := started(t, 2, newCounter)
+	reader := c.addReader(newCounter)
+	primary := c.await(reader, ready).Primary
+	err := c.nodes[reader].HandOverTo(c.ctx, 1-primary)
+	if err != nil || c.nodes[reader].Status().Primary == primary { // The role may move by itself.
+		require.ErrorContains(t, err, "this node is a reader")
+	}
+}
+
 func TestStatusAndMembersSayWhatAProgramPublishes(t *testing.T) {
 	t.Parallel()
 	indexes := make(chan uint64, 100)

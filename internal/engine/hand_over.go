@@ -50,6 +50,9 @@ func (e *Engine) moveRole(ctx context.Context, successors members.Nodes, failed 
 		switch {
 		case status.Primary >= 0 && successors.Has(wire.ReplicaID(status.Primary)):
 			return nil
+		case status.Primary >= 0 && e.node.Members().Readers().Has(e.config.Replica):
+			return errors.New("hand over: this node is a reader, which cannot begin a view change; " +
+				"make the call at a voter")
 		case status.Primary < 0 || status.View < left: // A view change is under way, so wait.
 		case attempts == handOverAttempts:
 			return fmt.Errorf("hand over: %s in %d view changes; check that it is ready", failed, attempts)

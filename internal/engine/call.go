@@ -20,6 +20,8 @@ var (
 	errSkipped      = errors.New("this node got it with a snapshot in place of applying it")
 	errDiskFull     = errors.New("the primary's disk or log is full")
 	errDegraded     = errors.New("this node " + groups.DegradedReasons + "; use another node")
+	errHalted       = errors.New("this node has halted, because it has applied commands that the " +
+		"cluster has lost; use another node")
 )
 
 // call is the context of one invocation of Submit, Read or a similar method. It ends when the
@@ -260,6 +262,9 @@ func (e *Engine) readIndex(c *call) (op wire.Op, ended error) {
 			Client: e.reader, Number: wire.RequestNumber(e.reads.Add(1)), Code: codeReadIndex,
 			Operation: wire.OperationNonReplicated,
 		})
+		if e.halted.Load() { // The primary's op then says nothing about this node's state.
+			return 0, errHalted
+		}
 		if reply.Status == 0 {
 			return reply.Op, nil
 		}

@@ -17,6 +17,9 @@ import (
 //
 // The answers of all other voters suffice too, because no better evidence exists. Two old copies of
 // three therefore recover from the third node.
+//
+// A sole voter has no other voter, and goes on with what its copy has. It asks its readers instead.
+// If it repeated a view of theirs, they would not notice that they have executed lost ops.
 
 const (
 	// codeAskView and codeTellView are the codes of the question and the answer. Both are requests to
@@ -96,8 +99,19 @@ func (g *Group) updateHold() {
 	}
 }
 
-// knowsView reports whether enough voters of each epoch have answered.
+// readersToAsk returns the connected readers if this node is the only voter, and else no node.
+func (n *Node) readersToAsk() (readers members.Nodes) {
+	for reader := range n.Members().Readers().All {
+		readers.AddIf(n.isSoleVoter() && n.mayAskAboutCopies(reader), reader)
+	}
+	return readers
+}
+
+// knowsView reports whether enough voters of each epoch have answered, and all readersToAsk.
 func (g *Group) knowsView() bool {
+	if g.node.readersToAsk()&^g.recall.answered != 0 {
+		return false
+	}
 	c, self := &g.recall, members.Only(g.node.config.Replica)
 	return !slices.ContainsFunc(g.node.Members().Epochs, func(e members.Epoch) bool {
 		count, others := e.Voters.Count(), e.Voters&^self
@@ -126,9 +140,9 @@ func (g *Group) askForViews() {
 	if !isFirst && !g.Every(uint64(g.timers.ViewChangeTicks)) {
 		return
 	}
-	for voter := range (others &^ c.sure).All {
-		if n.mayAskAboutCopies(voter) {
-			g.sendAboutView(voter, codeAskView, c.asker, nil)
+	for peer := range ((others | n.readersToAsk()) &^ c.sure).All {
+		if n.mayAskAboutCopies(peer) {
+			g.sendAboutView(peer, codeAskView, c.asker, nil)
 		}
 	}
 }

@@ -67,6 +67,24 @@ func TestNamesSurviveARestartAMoveAndALostDisk(t *testing.T) {
 	require.Equal(t, []string{"a", "b", "c"}, namesAt(c.nodes[2]))
 }
 
+func TestALostDiskTakesItsNameAndItsLevelFromThePeers(t *testing.T) {
+	t.Parallel()
+	c := named(t, "a", "b", "c")
+	for _, config := range c.configs {
+		require.NoError(t, replicate.Format(config, replicate.NewCluster))
+	}
+	c.openAll(newCounter)
+	c.submit(0, "x")
+	c.awaitReady()
+	require.NoError(t, c.nodes[2].Close())
+	require.NoError(t, os.RemoveAll(c.configs[2].Dir))
+	require.NoError(t, replicate.Format(c.configs[2], replicate.LostDisk))
+	require.NoFileExists(t, c.pin(2, 8), "the peers of an unnamed cluster would adopt that level")
+	c.open(2, newCounter)
+	require.Equal(t, 1, countAt(c, 2))
+	c.eventually(func() bool { return slices.Equal([]string{"a", "b", "c"}, namesAt(c.nodes[2])) })
+}
+
 func TestARunningClusterGetsNames(t *testing.T) {
 	t.Parallel()
 	c := started(t, 1, newCounter)

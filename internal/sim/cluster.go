@@ -224,7 +224,7 @@ func (c *Cluster) Resend(packets []Packet) { c.packets = append(c.packets, packe
 // Sent returns how many packets the replicas have sent.
 func (c *Cluster) Sent() int { return c.sent }
 
-// Take hands over the packets in flight; the caller keeps it from then on. The slice is valid
+// Take hands over the packets in flight; the caller keeps them from then on. The slice is valid
 // until the next input.
 func (c *Cluster) Take() []Packet {
 	taken := c.packets

@@ -33,6 +33,8 @@ type clientOrder struct {
 	// follow the client's operation that returned at the time of its call. But it overlaps the
 	// client's later operations, so it has no rank.
 	timeouts map[identity]bool
+	// extra has predecessors that neither the times nor the ranks express. Only a search obeys them.
+	extra map[*Operation][]*Operation
 	// partial is set if the simultaneous ties of several clients could not be checked together, for
 	// example because the search reached a limit.
 	partial atomic.Bool
@@ -222,6 +224,9 @@ func (c *clientOrder) predecessors(candidates []candidate) map[*Operation][]*Ope
 	c.addPending(before, timed)
 	if len(c.timeouts) > 0 {
 		c.addTimeouts(before, timed)
+	}
+	for o, earlier := range c.extra {
+		before[o] = slices.Concat(before[o], earlier)
 	}
 	return before
 }

@@ -193,3 +193,11 @@ func TestTheSecondSearchKeepsEachClientsOrder(t *testing.T) {
 	r.spec = r.spec.withTies(clientOrderOf(&b.history), r.options)
 	assert.False(t, r.isDisputed(unlimited, b.pointers(), nil))
 }
+
+// The read can see "b" as soon as the write of "c" lets the pending compare-and-set succeed.
+func TestTheLeastWideningMayEndAtAWriteThatACompareAndSetNeeds(t *testing.T) {
+	t.Parallel()
+	b := registerHistory().during(0, 1, write("a")).from(2, cas("c", "b", false)).
+		during(3, 4, read("b")).during(5, 6, write("c")).during(20, 21, write("b"))
+	assert.Contains(t, mustCheck(t, &b.history, CheckOptions{}).Summary(), `'s write("c")`)
+}

@@ -46,6 +46,16 @@ func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 				during(2, 2, cas("c", "d", false)).during(2, 3, write("b"))),
 			`it read "b", but the register held "a";`,
 		},
+		"a read is tied with its client's previous and next write": {
+			byOneClient(registerHistory().during(1, 1, write("a")).during(1, 1, read("b")).
+				during(1, 1, write("b"))),
+			`it had taken effect after client 0's write("b")`,
+		},
+		"a write is tied with its client's previous write and next read": {
+			byOneClient(registerHistory().during(1, 1, write("a")).during(1, 1, write("b")).
+				during(1, 1, write("c")).during(1, 1, read("a"))),
+			`it had taken effect before client 0's write("b")`,
+		},
 		"two stale reads return at one time": {
 			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
 				during(4, 9, read("a")).during(5, 9, read("a")).during(6, 20, write("c")),

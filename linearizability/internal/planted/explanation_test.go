@@ -54,7 +54,7 @@ func (w world) check(t *testing.T, ops []lin.Operation, options lin.CheckOptions
 	return result
 }
 
-// verdict is the verdict alone. The judge trusts verdicts, and doubts only explanations.
+// verdict is the checker's verdict alone.
 func (w world) verdict(t *testing.T, ops []lin.Operation) lin.Verdict {
 	t.Helper()
 	options := lin.CheckOptions{SkipWitness: true, StepsMax: stepsMax, Workers: 1}
@@ -173,47 +173,6 @@ func (j *judgement) judgeFirst() {
 	}
 }
 
-// judgePair checks a sentence that offers another order. It is true if the times forbid that order,
-// and if the history has a valid order once they allow it.
-func (j *judgement) judgePair() {
-	m := wouldFit.FindStringSubmatch(j.result.Explanation())
-	if m == nil {
-		return
-	}
-	resolve := func(words string) lin.Operation {
-		if at := place.FindStringSubmatch(words); at != nil {
-			return j.find(at[1], at[2])
-		}
-		return j.first
-	}
-	moved, passed := resolve(m[1]), resolve(m[3])
-	// verdictWith widens the interval until it ends at a distance from the passed operation.
-	verdictWith := func(distance int64) lin.Verdict {
-		changed := slices.Clone(j.operations)
-		wide := &changed[moved.ID]
-		wide.Client = 1 << 20
-		if m[2] == "after" {
-			wide.Return = passed.Call - distance
-		} else {
-			wide.Call = passed.Return + distance
-		}
-		return j.passesUpTo(changed, max(j.first.Return, wide.Return))
-	}
-	isApart := precedes(passed, moved)
-	if m[2] == "after" {
-		isApart = precedes(moved, passed)
-	}
-	j.mark("pair", true)
-	j.mark("FALSE", !isApart || verdictWith(0) == lin.Violation)
-	isTied := moved.Return == passed.Call || passed.Return == moved.Call
-	j.mark("wider than needed", !isTied && verdictWith(1) == lin.Linearizable)
-}
-
-// precedes reports whether the times or a client's own order put a before b.
-func precedes(a, b lin.Operation) bool {
-	return !a.Open && (a.Return < b.Call || a.Client == b.Client && a.ID < b.ID)
-}
-
 // judgeExpected checks the values that a register or a key is said to have held during a read.
 func (j *judgement) judgeExpected() {
 	m := registerHeld.FindStringSubmatch(j.result.Explanation())
@@ -243,18 +202,16 @@ func (j *judgement) judgeExpected() {
 		}
 		changed := slices.Clone(j.operations)
 		changed[j.first.ID].Output.Value = v
-		verdict := j.verdict(j.t, j.untilReturnOfFirst(changed))
-		j.mark("FALSE VALUE", isListed && verdict == lin.Violation)
-		j.mark("MISSING VALUE", !isListed && verdict == lin.Linearizable)
+		fits := j.hasOrder(j.untilReturnOfFirst(changed), precedes)
+		j.mark("FALSE VALUE", isListed && !fits)
+		j.mark("MISSING VALUE", !isListed && fits)
 	}
 }
 
 // untilReturnOfFirst is upTo without the results that arrive together with that of the blamed
 // operation, and whose calls came later.
 func (j *judgement) untilReturnOfFirst(operations []lin.Operation) []lin.Operation {
-	known := slices.DeleteFunc(j.upTo(operations, j.first.Return), func(o lin.Operation) bool {
-		return precedes(j.first, o)
-	})
+	known := j.upTo(operations, j.first.Return)
 	for i, o := range known {
 		order := cmp.Or(cmp.Compare(o.Call, j.first.Call), o.Client-j.first.Client,
 			cmp.Compare(o.ID, j.first.ID))
@@ -263,7 +220,7 @@ func (j *judgement) untilReturnOfFirst(operations []lin.Operation) []lin.Operati
 			known[i] = pending(o)
 		}
 	}
-	return withNewClients(known)
+	return known
 }
 
 // goesOnAtOnce reports whether a client calls an operation at the time at which it has called a
@@ -355,6 +312,9 @@ var withOwnReasons = []lin.Model{
 	lin.Set, lin.Queue, lin.Kafka, lin.Partition, lin.Counter, "unique-ids",
 }
 
+// searchedMax is the longest history whose verdict is compared with that of [world.hasOrder].
+const searchedMax = 30
+
 // judgeViolations judges the reports of up to n violations, and adds their marks to counts.
 func (w world) judgeViolations(t *testing.T, fault string, size, n int, counts map[string]int) {
 	t.Helper()
@@ -364,9 +324,15 @@ func (w world) judgeViolations(t *testing.T, fault string, size, n int, counts m
 		random := newRandom(name.Sum64(), *firstSeed+try)
 		p := plant(random, w, fault, size, random.IntN(4))
 		if random.IntN(2) == 0 {
-			p.coarsen()
+			p.coarsen(2 << random.IntN(3))
 		}
-		if p.culprits == nil || w.verdict(t, p.operations) != lin.Violation {
+		verdict := w.verdict(t, p.operations)
+		if size <= searchedMax && verdict != lin.Undecided && !slices.Contains(withOwnReasons, w.model) {
+			counts["verdicts"]++
+			assert.Equal(t, w.hasOrder(p.operations, precedes), verdict == lin.Linearizable,
+				"WRONG VERDICT: %s among %d operations, try %d", fault, size, try)
+		}
+		if p.culprits == nil || verdict != lin.Violation {
 			continue
 		}
 		found++

@@ -121,9 +121,10 @@ func (p planted) addTimes(r *rand.Rand, w world, timeouts int) {
 	}
 }
 
-// coarsen reads the times from a clock that ticks once in two operations, so that many are equal.
-func (p planted) coarsen() {
-	const tick = 2 * 10 * 32
+// coarsen reads the times from a clock that ticks once in so many operations. Many times are then
+// equal.
+func (p planted) coarsen(operations int64) {
+	tick := operations * 10 * 32
 	for i := range p.operations {
 		p.operations[i].Call /= tick
 		p.operations[i].Return /= tick

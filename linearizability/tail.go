@@ -47,22 +47,34 @@ func (s *shrinker) tailOf(operations []*Operation, found location) *tail {
 	if start.index == 0 {
 		return t
 	}
-	early := make(map[identity]bool, start.index)
-	for _, o := range order[:start.index] {
-		early[identityOf(o)] = true
-	}
+	isLate := lateIn(order, start.index, failing)
 	// The order has not checked the result of an operation that returned after the failing one.
 	for _, o := range operations {
-		if !o.Open && o.Return >= failing.Return && early[identityOf(o)] {
+		if !o.Open && o.Return >= failing.Return && !isLate(o) {
 			return t
 		}
 	}
 	shortened := *s
 	shortened.spec = s.spec.startingIn(start.state)
 	t.shrinker, t.isWhole = &shortened, false
-	isLate := func(o *Operation) bool { return !early[identityOf(o)] }
 	t.operations, t.known = filter(operations, isLate), filter(t.known, isLate)
 	return t
+}
+
+// lateIn returns a test of whether an operation belongs to the tail that begins at an index of the
+// order. Nearly all operations that returned before failing are early, and nearly all others are
+// late. The test stores only the exceptions, because a set of all early operations is slow.
+func lateIn(order []*Operation, index int, failing *Operation) func(*Operation) bool {
+	seemsLate := func(o *Operation) bool { return endOf(o) >= failing.Return }
+	exceptions := map[identity]bool{}
+	for i, o := range order {
+		if seemsLate(o) != (i >= index) {
+			exceptions[identityOf(o)] = true
+		}
+	}
+	return func(o *Operation) bool {
+		return o.Call > failing.Return || seemsLate(o) != exceptions[identityOf(o)]
+	}
 }
 
 // orderPoint is a position in an order, with the state before it.

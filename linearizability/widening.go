@@ -1,6 +1,9 @@
 package linearizability
 
-import "slices"
+import (
+	"slices"
+	"sort"
+)
 
 // This file checks a history in which the interval of one operation is wider than it was recorded.
 // conflict.go chooses the operation and the new end.
@@ -23,8 +26,10 @@ func (t *tail) widened(o, passed *Operation, isEarlier bool) widening {
 	} else {
 		wide.Return = passed.Call
 	}
-	others := filter(t.operations, func(other *Operation) bool { return other != o })
-	others = endsOpenAt(others, max(t.failing.Return, wide.Return))
+	end := max(t.failing.Return, wide.Return)
+	called := sort.Search(len(t.operations), func(i int) bool { return t.operations[i].Call > end })
+	others := filter(t.operations[:called], func(other *Operation) bool { return other != o })
+	others = endsOpenAt(others, end)
 	w := widening{wide: wide, spec: t.spec}
 	if t.spec.ties != nil {
 		// The copy may overlap the other operations of its client, so it cannot belong to that client.

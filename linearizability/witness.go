@@ -30,7 +30,7 @@ func (r *rounds) witnessOf(i int) *Witness {
 		w.First = cmp.Or(polledBeforeSend(w.pointers(), w.First), w.First)
 		return w
 	}
-	found := r.shrinkerFor(i).locate(operations, w.First, false)
+	found := r.shrinkerFor(i).locate(operations, w.First, !r.spec.opaque && w.endsWithFirst())
 	if w.Conflict != nil && found.failing.Return == w.First.Return {
 		// Of the operations that return at one time, blame the one that is wrong by itself.
 		phantom := recordedAs(of(w.First), operations)
@@ -55,6 +55,14 @@ func (r *rounds) witnessOf(i int) *Witness {
 	return w
 }
 
+// endsWithFirst reports whether each other operation of the witness that returns does so before
+// w.First. If results identify their writes, the history is then a violation at that return.
+func (w *Witness) endsWithFirst() bool {
+	return !slices.ContainsFunc(w.pointers(), func(o *Operation) bool {
+		return !o.Open && o.Return >= w.First.Return && identityOf(o) != identityOf(w.First)
+	})
+}
+
 // causeShare is the part of the steps for a witness that the search for its cause may take again.
 const causeShare = 8
 
@@ -74,7 +82,7 @@ func (r *rounds) anyWitness(i int) *Witness {
 		return r.long[i].report(key)
 	}
 	s := r.shrinkerFor(i)
-	phantom := unwritten(r.spec, operations)
+	phantom := unwritten(r.spec, r.violations[i])
 	shrunk := of(phantom)
 	if phantom == nil {
 		shrunk = s.withResults(s.shrink(r.violations[i], r.stuck[i]), operations)
@@ -178,7 +186,9 @@ func (s *shrinker) shrinkAround(w *Witness, history []*Operation) {
 		return
 	}
 	// The conflict may name a read that returned together with w.First, which history lacks.
-	history = union(history, s.pinned)
+	if !hasAll(history, s.pinned) {
+		history = union(history, s.pinned)
+	}
 	// The old witness is a much shorter start than the history. It serves if the added operations
 	// neither remove its violation nor make another one.
 	start, isNear := history, false

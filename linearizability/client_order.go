@@ -294,6 +294,9 @@ func (c *clientOrder) precedes(a, b *Operation) bool {
 	if a.Open || a.Return != b.Call || c == nil || a.Client != b.Client {
 		return !a.Open && a.Return < b.Call
 	}
+	if c.timeouts[identityOf(b)] {
+		return a.Call < a.Return // See addTimeouts.
+	}
 	first, ranked := c.ranks[identityOf(a)]
 	return ranked && first < c.ranks[identityOf(b)]
 }

@@ -66,6 +66,16 @@ func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 				during(4, 9, read("a")).during(5, 9, read("z")).during(6, 20, write("c")),
 			`it read "z", but the register held "b" or "c"`,
 		},
+		"a failed swap returns together with a stale read": {
+			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
+				during(4, 6, read("a")).during(4, 6, cas("b", "a", false)).during(4, 9, write("c")),
+			`it read "a", but the register held "b" or "c"`,
+		},
+		"a correct read follows a wrong one at the same time": {
+			byOneClient(registerHistory().during(0, 0, read("a")).during(0, 0, Operation{Kind: Read}).
+				during(0, 3, write("a"))),
+			`read() -> "a" (id 0) cannot be ordered`,
+		},
 		"a correct swap returns together with a wrong one": {
 			registerHistory().from(0, write("a")).
 				during(9, 12, cas("a", "b", false)).during(9, 12, cas("b", "c", true)).

@@ -158,12 +158,11 @@
 //
 // A violation is reported for one key, unless it appears only when the orders of such clients are
 // checked across keys. The first operation that cannot be ordered is the one whose return turns
-// that key's history into a violation. A compare-and-set that is still running
-// and later fails counts as having no effect. If the search for that operation runs out of steps, a
-// later one may be named; for kafka it is usually the last operation of the witness. The witness
-// and the explanation describe this violation. A result that came after the return of that first
-// operation may be shown as "?". If a limit stops the search, the witness may show a later
-// violation.
+// that key's history into a violation. A conditional write that is still running and later fails
+// counts as having no effect. If the search for that operation runs out of steps, a later one may
+// be named; for kafka it is usually the last operation of the witness. The witness and the
+// explanation describe this violation. A result that came after the return of that first operation
+// may be shown as "?". If a limit stops the search, the witness may show a later violation.
 //
 // The explanation names that first operation, and what the object held while it ran. "For example"
 // there means that other values may have been possible too. The checker then widens the interval of

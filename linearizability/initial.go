@@ -1,9 +1,11 @@
 package linearizability
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -37,7 +39,11 @@ func checkFromAnyInitial(
 		for _, initial := range initialCandidates(p.operations, options.NilReadUnknown) {
 			from := *spec
 			from.initial = initial
-			if tried := check(ctx, part, &from, options); best.Verdict == 0 || tried.better(best) {
+			tried := check(ctx, part, &from, options)
+			if tried.Witness != nil {
+				tried.Witness.assume(initial)
+			}
+			if best.Verdict == 0 || tried.better(best) {
 				best = tried
 			}
 			if best.Verdict == Linearizable || best.Stop == StopTime {
@@ -65,7 +71,23 @@ func (r Report) better(other Report) bool {
 		return r.Verdict == Linearizable || other.Verdict == Violation
 	}
 	a, b := r.Witness, other.Witness
-	return a != nil && b != nil && a.First != nil && b.First != nil && a.First.Return > b.First.Return
+	if a == nil || b == nil || a.First == nil || b.First == nil {
+		return false
+	}
+	return cmp.Or(byReturn(a.First, b.First), compareBool(constrains(a.First), constrains(b.First)),
+		byCall(a.First, b.First)) > 0
+}
+
+// unnamedValue stands for an initial value that differs from all that a history names.
+var unnamedValue = literalOf("#unknown nil")
+
+// assume records that the witness holds for one of several possible initial values. With another
+// one, the object may have held other values.
+func (w *Witness) assume(initial Value) {
+	w.assumed, w.expected.isComplete = &initial, false
+	w.expected.values = slices.DeleteFunc(w.expected.values, func(v Value) bool {
+		return strings.HasPrefix(v.Text, unnamedValue.Text) // Appends may follow it.
+	})
 }
 
 // initialCandidates returns the initial values to try for a key. If any initial value makes the
@@ -99,7 +121,7 @@ func initialCandidates(operations []*Operation, nilUnknown bool) []Value {
 		}
 	}
 	// A failed compare-and-set may need a value that differs from all that the history names.
-	candidates = append(candidates, literalOf("#unknown nil"))
+	candidates = append(candidates, unnamedValue)
 	return lists.Unique(candidates)
 }
 

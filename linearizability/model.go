@@ -163,11 +163,15 @@ func endOf(o *Operation) int64 {
 // object at all. This is the value that callers pass to observed.sees.
 func writtenBy(o *Operation) (v Value, mutates bool) {
 	switch o.Kind { //nolint:exhaustive // the others only read
-	case Write, Put, Append, Create, Execute, Add, Acquire, Release, Enqueue, Dequeue, Txn, Send,
-		customKind:
+	case Write, Append, Add, Acquire, Release, Enqueue, Dequeue, Txn, Send, customKind:
 		return o.Input.Value, true
+	case Put:
+		return o.Input.Value, !o.Input.Number.Present || !isRefused(o)
+	case Create, Execute: // A refusal has no number.
+		return o.Input.Value, !constrains(o) || o.Output.Number.Present
 	case Delete: // A delete of KV has no input, and writes "".
-		return Text(o.Input.Value.Text), true
+		isConditional := o.Input.Value.Present || o.Input.Number.Present
+		return Text(o.Input.Value.Text), !isConditional || !constrains(o) || o.Output.OK
 	case CAS:
 		return o.Input.To, o.Open || o.Output.OK
 	case StoreOffset:
@@ -192,7 +196,8 @@ func constrains(o *Operation) bool {
 	case o.Kind == Append:
 		return o.Output.Number.Present // Only the model Partition returns an offset.
 	case o.Kind == Delete:
-		return o.Input.Value.Present // Only the model Metadata says whether the name existed.
+		// The model Metadata says whether the name existed, and versioned-kv may have versions.
+		return o.Input.Value.Present || o.Input.Number.Present || o.Output.Number.Present
 	case o.Kind == Put:
 		return o.Input.Number.Present || o.Output.Number.Present // In versioned-kv.
 	}

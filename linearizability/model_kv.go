@@ -16,10 +16,19 @@ var kvSpecification = specification{
 		return nil
 	},
 	step:     stepKV,
-	explains: isPartOfAny,
+	explains: explainsText,
 	long:     decideAppends,
 	longFrom: appendsFrom,
 	note:     noteKV,
+}
+
+// explainsText is specification.explains for kv. The empty text of a delete is a part of every
+// result, so it explains only an empty result, and only once.
+func explainsText(results map[Value]bool, v Value) bool {
+	if v.Text == "" {
+		return explainsWhole(results, v)
+	}
+	return isPartOfAny(results, v)
 }
 
 // isPartOfAny reports whether the text of v is a substring of any of the results.

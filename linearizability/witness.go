@@ -264,7 +264,7 @@ func (s *shrinker) machineWitness(
 		w.Start = s.spec.machine.describe(short.start)
 	}
 	if state != nil {
-		w.state = brief(literalOf(s.spec.machine.describe(state)))
+		w.state = cmp.Or(brief(literalOf(s.spec.machine.describe(state))), `""`)
 		w.Reason = fmt.Sprintf("%s is impossible in the state %s", label(w.First), w.state)
 	}
 	return w

@@ -74,7 +74,7 @@ func (w world) upTo(ops []lin.Operation, moment int64) (known []lin.Operation) {
 		case !o.Open && o.Return <= moment:
 			known = append(known, o)
 		case o.Call > moment || slices.Contains(w.reads, o.Kind):
-		case (o.Kind == lin.CAS || o.Kind == lin.DeleteOffset) && !o.Open && !o.Output.OK:
+		case w.model != "" && isRefusal(o):
 			// It turns out to have had no effect, so it cannot explain an earlier result.
 		case w.model == "": // The checker cannot take the result from a caller's operation.
 			o.Return = math.MaxInt64
@@ -84,6 +84,14 @@ func (w world) upTo(ops []lin.Operation, moment int64) (known []lin.Operation) {
 		}
 	}
 	return known
+}
+
+// isRefusal reports whether the result of a write says that it has had no effect.
+func isRefusal(o lin.Operation) bool {
+	isConditional := o.Kind == lin.CAS || o.Kind == lin.DeleteOffset || o.Kind == lin.Delete ||
+		o.Kind == lin.Put && o.Input.Number.Present
+	isDuplicate := o.Kind == lin.Create && !o.Output.Number.Present
+	return !o.Open && (isConditional && !o.Output.OK || isDuplicate)
 }
 
 var (
@@ -211,16 +219,21 @@ func (j *judgement) judgeExpected() {
 // untilReturnOfFirst is upTo without the results that arrive together with that of the blamed
 // operation, and whose calls came later.
 func (j *judgement) untilReturnOfFirst(operations []lin.Operation) []lin.Operation {
-	known := j.upTo(operations, j.first.Return)
-	for i, o := range known {
+	changed := slices.Clone(operations)
+	for i, o := range j.operations {
 		order := cmp.Or(cmp.Compare(o.Call, j.first.Call), o.Client-j.first.Client,
 			cmp.Compare(o.ID, j.first.ID))
-		hasResult := slices.Contains(j.reads, o.Kind) || o.Kind == lin.CAS
-		if !o.Open && o.Return == j.first.Return && order > 0 && hasResult {
-			known[i] = pending(o)
+		if !o.Open && o.Return == j.first.Return && order > 0 && j.hasResult(o) {
+			changed[i].Return++
 		}
 	}
-	return known
+	return j.upTo(changed, j.first.Return)
+}
+
+// hasResult reports whether an operation can be blamed. Each of a caller's model can.
+func (w world) hasResult(o lin.Operation) bool {
+	plain := []lin.Kind{lin.Write, lin.StoreOffset, lin.Add, lin.Enqueue}
+	return w.model == "" || !slices.Contains(plain, o.Kind) && (w.model != lin.KV || o.Kind == lin.Get)
 }
 
 // goesOnAtOnce reports whether a client calls an operation at the time at which it has called a

@@ -115,6 +115,9 @@ func decideGets(operations, gets []*Operation, bounds longBounds) (longResult, b
 		case bounds.ended() != StopNone:
 			return longResult{verdict: Undecided}, true
 		case end == nil:
+			// If the opening write is lost, the result begins with the initial value. The witness must
+			// then have the appends that follow, or the get would seem to show what nothing wrote.
+			r.starts.add(bounds.initial.Text, r.links[0])
 			return r.refute(of(get), "no sequence of the writes gives the result of %s", placed(get)), true
 		case end.isAmbiguous:
 			obstacle := "the result of " + placed(get) + " splits into the written values in two ways"

@@ -63,6 +63,21 @@ func TestTheWitnessOfAStaleGetLacksOtherDeletes(t *testing.T) {
 	assert.LessOrEqual(t, len(checkLines(t, "kv", lin.CheckOptions{}, lines...).Witness.Operations), 4)
 }
 
+func TestAHeadlineNamesALostFirstPut(t *testing.T) {
+	t.Parallel()
+	for _, gets := range []int{0, 20} { // With many operations, the direct method decides.
+		lines := []string{line(0, 0, 1, writing("put", `"a"`))}
+		for i := range gets {
+			lines = append(lines, line(1+i, 2+i, 100, reading("get", `"a"`)))
+		}
+		lines = append(lines, line(0, 30, 31, writing("append", `"b"`)),
+			line(0, 32, 33, reading("get", `"b"`)))
+		r := checkLines(t, "kv", lin.CheckOptions{}, lines...)
+		assert.Contains(t, r.Explanation(), `put(x, "a") (line 2)`)
+		assert.Len(t, r.Witness.Operations, 3)
+	}
+}
+
 func TestAHeadlineSaysWhichUnknownInitialValueItAssumes(t *testing.T) {
 	t.Parallel()
 	options := lin.CheckOptions{InitialUnknown: true}

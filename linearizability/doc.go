@@ -167,12 +167,9 @@
 // The explanation names that first operation, and what the object held while it ran. "For example"
 // there means that other values may have been possible too. The checker then widens the interval of
 // one operation, as little as possible, until the history up to the failing operation passes. That
-// change is the [Conflict]. It moves the call of the failing operation first, then its return, and
-// then either end of the last eight writes that returned before it. It reports the first end that
-// helps, although another end may need a smaller change. In a long history it keeps one valid order
-// of the early operations, so a smaller change of the same end may exist too. The direct methods of
-// set, queue, partition, kafka, unique-ids and counter give reasons of their own instead. The
-// witness has each operation that the explanation names.
+// change is the [Conflict], and docs/reference/histories.md says how the checker chooses it. The
+// direct methods of set, queue, partition, kafka, unique-ids and counter give reasons of their own
+// instead. The witness has each operation that the explanation names.
 //
 // # The JSON report
 //

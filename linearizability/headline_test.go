@@ -48,6 +48,11 @@ func TestAWriteThatTurnsOutToBeRefusedExplainsNothing(t *testing.T) {
 		line(1, 16, 17, `"kind":"delete","input":{"version":1},"output":{"ok":false}`))
 	assert.Contains(t, r.Explanation(), "if version 0) -> ok (line 3) cannot be ordered")
 	assert.NotContains(t, r.Explanation(), "(line 5)")
+
+	r = checkLines(t, "metadata", lin.CheckOptions{},
+		line(0, 0, 9, `"kind":"create","input":{"name":"a"},"output":{"id":null}`),
+		line(1, 1, 2, `"kind":"lookup","input":{"name":"a"},"output":{"id":7}`))
+	assert.Equal(t, lin.Lookup, r.Witness.First.Kind)
 }
 
 func TestTheWitnessOfAStaleGetLacksOtherDeletes(t *testing.T) {

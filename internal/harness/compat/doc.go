@@ -19,6 +19,7 @@
 //   - Library. Three nodes of the library, of which one has replaced another, open the release's
 //     directories with every command. From 0.4.0 on, their state is on disk, and a backup restores.
 //     A program of the last release is built unchanged, and reads the data of each release.
+//     From 0.13.0 on, a second program opens named voters, a reader and a marked old copy.
 //   - Client. A program of the last release's Go client is built unchanged, and works with the
 //     stored cluster.
 //   - Backup. The release's backup restores to a cluster with the same messages and offsets.

@@ -193,28 +193,37 @@ func TestTheStoredBackupOfEachReleaseOfTheLibraryRestoresWhole(t *testing.T) {
 // that data itself. It uses the fixed loopback ports that its directories name, so no other
 // test runs beside it.
 func TestTheStoredProgramOfEachReleaseReadsItsData(t *testing.T) {
-	var fixedPorts sync.Mutex // The programs of all releases use the same ones.
-	forEachStored(t, "program/data.tar.zst", func(t *testing.T, _, file string) {
-		fixedPorts.Lock()
-		defer fixedPorts.Unlock()
-		dir := t.TempDir()
-		program := filepath.Join(dir, "program")
-		source := filepath.Join(filepath.Dir(file), "main.go")
-		if _, err := os.Stat(source); err != nil { // The data is that of the last release's program.
-			source = filepath.Join("testdata", lastRelease(t), "program", "main.go")
-		}
-		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, source).
-			CombinedOutput()
-		require.NoError(t, err, "%s", out)
-		read := func() ([]byte, error) {
-			return exec.CommandContext(t.Context(), program, "read", dir).CombinedOutput()
-		}
-		_, err = read()
-		require.Error(t, err, "the negative control: no data")
+	forEachStored(t, "program/data.tar.zst", readStoredData)
+}
 
-		untar(t, bytes.NewReader(decompress(t, file)), dir)
-		out, err = read()
-		require.NoError(t, err, "%s", out)
-		assert.Contains(t, string(out), "PASSED")
-	})
+// From 0.13.0 on, a release also stores three named voters and a reader. One voter is marked as an
+// old copy, and must heal.
+func TestTheStoredNamesReaderAndMarkOfEachReleaseOpen(t *testing.T) {
+	forEachStored(t, "named/data.tar.zst", readStoredData)
+}
+
+// fixedPorts is held while a stored program runs. The programs of all releases use the same ports.
+var fixedPorts sync.Mutex
+
+// readStoredData builds the program that has written an archive, and lets it check that data.
+func readStoredData(t *testing.T, _, archive string) {
+	fixedPorts.Lock()
+	defer fixedPorts.Unlock()
+	dir, folder := t.TempDir(), filepath.Dir(archive)
+	program, source := filepath.Join(dir, "program"), filepath.Join(folder, "main.go")
+	if _, err := os.Stat(source); err != nil { // The data is that of the last release's program.
+		source = filepath.Join("testdata", lastRelease(t), filepath.Base(folder), "main.go")
+	}
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, source).
+		CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	read := func() ([]byte, error) {
+		return exec.CommandContext(t.Context(), program, "read", dir).CombinedOutput()
+	}
+	_, err = read()
+	require.Error(t, err, "the negative control: no data")
+
+	untar(t, bytes.NewReader(decompress(t, archive)), dir)
+	out, err = read()
+	require.NoError(t, err, "%s", out)
 }

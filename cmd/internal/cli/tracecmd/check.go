@@ -24,19 +24,21 @@ func (t *tool) traceReplay() *cobra.Command {
 		Long: cli.Long(
 			`Model-based testing: drive the production protocol code through traces from 'trace gen',
 and compare the state of every replica after each step. The code must follow a trace of the
-correct model to its end. It must refuse a mutant's counterexample at the faulty step.
+correct model to its end. It must refuse a mutant's counterexample at the faulty step. If the
+mutant only prevents progress, every step is legal: the code must follow it, and then catch up.
 
-With --spec and --exec, drive your own program through behaviours from 'trace gen --spec'. The
-program reads {"action":"Grant","args":[...]} on each line of its input, and answers each with
-a line {"state":{...}} that has any of the spec's variables. The action Init starts a new run.
-An input that the spec forbids must change nothing. With --network, the answer also lists its
-messages as "sent". With --require-errors, it has "error" if the input is forbidden. The first
-failure is shrunk.
+With --spec DIR and --exec "python3 adapter.py", drive your own program through behaviours from
+'trace gen --spec DIR'. The program reads {"action":"Grant","args":[...]} on each line of its
+input, and answers each with a line {"state":{...}} that has any of the spec's variables. The
+action Init starts a new run. An input that the spec forbids must change nothing. With
+--network, the answer also lists its messages as "sent". With --require-errors, it has "error"
+if the input is forbidden. The first failure is shrunk.
 
 A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
 			"viewstamp trace gen --cfg ci-111 --cover walks --out walks",
 			"viewstamp trace replay walks",
-			`viewstamp trace replay --spec myspec --exec "python3 adapter.py" behaviours`),
+			"viewstamp trace gen --cfg bug-no_nonce --cover mutants --out no-nonce",
+			"viewstamp trace replay no-nonce"),
 		Args: cli.Some("FILE or FOLDER"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())

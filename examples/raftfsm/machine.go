@@ -57,14 +57,23 @@ func (Machine[F]) StateDigest() []byte { return nil }
 // sink passes a snapshot to the node, which stores it.
 type sink struct {
 	io.Writer
+	// closed is set by Close. As in Raft, the first of Close and Cancel decides, so that an FSM may
+	// defer the other.
+	closed bool
 	// cancelled is set by Cancel, after which Persist may still return nil.
 	cancelled error
 }
 
-func (*sink) ID() string   { return "replicate" }
-func (*sink) Close() error { return nil }
+func (*sink) ID() string { return "replicate" }
+
+func (s *sink) Close() error {
+	s.closed = true
+	return nil
+}
 
 func (s *sink) Cancel() error {
-	s.cancelled = errors.New("the FSM has cancelled its snapshot")
+	if !s.closed {
+		s.cancelled = errors.New("the FSM has cancelled its snapshot")
+	}
 	return nil
 }

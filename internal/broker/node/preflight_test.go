@@ -49,6 +49,7 @@ func TestPreflightAgreesWithAStartAndChangesNothing(t *testing.T) {
 		"more than 4 MiB":          {"clients.tls.authority=/dev/zero"},
 		"trace.file":               {"trace.file=" + missing},
 		"create /proc/trace":       {"trace.file=/proc/trace"},
+		"not a regular file":       {"trace.file=" + os.DevNull},
 		"a password of 256 bytes":  {"users.root_password=" + strings.Repeat("p", 256)},
 		"notes.txt":                {"trace.file=" + notes},
 		"listen.client":            {"listen.client=192.0.2.1:7101"},

@@ -64,6 +64,9 @@ func openFile(c *Config) (*file, error) {
 // process holds the lock. It ignores other errors of locking, so that a file system without locks
 // can still hold a trace.
 func (f *file) open(header traces.Header) error {
+	if err := checkRegular(f.path); err != nil {
+		return err
+	}
 	created, err := os.OpenFile(f.path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return fmt.Errorf("append to trace: %w", err)
@@ -101,6 +104,9 @@ func Check(path string) error {
 	if path == "" {
 		return nil
 	}
+	if err := checkRegular(path); err != nil {
+		return err
+	}
 	writable, err := os.OpenFile(path, os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
 		return checkCreation(path)
@@ -117,6 +123,15 @@ func Check(path string) error {
 		return nil // A recording replaces a header that a crash has cut off.
 	}
 	return err
+}
+
+// checkRegular refuses a device, a pipe or a directory. A recording reads its file back, truncates
+// it and renames it.
+func checkRegular(path string) error {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("%s is not a regular file; name a file, or none to record nothing", path)
+	}
+	return nil
 }
 
 // checkCreation creates and removes a file beside path. Permissions alone do not show whether that

@@ -146,6 +146,18 @@ func TestConnectionFailuresHaveACauseAndAHint(t *testing.T) {
 	}
 }
 
+// A node of a halted cluster answers pings, and closes a connection whose login takes too long.
+func TestALoginThatIsCutOffIsNotBlamedOnTLS(t *testing.T) {
+	t.Parallel()
+	a := newAsked(t)
+	a.cluster.Inject(slices.Repeat([]clienttest.Fault{
+		{Code: protocol.CodeLogin, Status: protocol.StatusNotAccepted, Lose: true},
+	}, 1000)...)
+	said := a.fails("ping --timeout 1s")
+	assert.Contains(t, said, "quorum")
+	assert.NotContains(t, said, "--tls")
+}
+
 func TestAdministrationSaysWhatHappened(t *testing.T) {
 	t.Parallel()
 	logged, err := os.Create(filepath.Join(t.TempDir(), "log"))

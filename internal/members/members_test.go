@@ -137,3 +137,21 @@ func TestANodeHasOneReplacementAtATime(t *testing.T) {
 		assert.ErrorContains(t, err, "node 3 at host3:1 is already replacing node 0")
 	}
 }
+
+// The node that announces its configured address may not have stored the move yet.
+func TestAConfiguredAddressDoesNotUndoAMove(t *testing.T) {
+	t.Parallel()
+	move := func(l *members.List, mesh string, configured bool) (*members.List, error) {
+		r := members.Request{Action: members.ActionAddress, Configured: configured}
+		r.Mesh = mesh
+		return r.Apply(l)
+	}
+	l, err := move(members.Founders("c", []members.Address{{Mesh: "a:1"}}), "b:1", true)
+	require.NoError(t, err)
+	l, err = move(l, "c:1", true)
+	require.NoError(t, err)
+	l, err = move(l, "d:1", false)
+	require.NoError(t, err)
+	_, err = move(l, "a:1", true)
+	require.ErrorIs(t, err, members.ErrMoved)
+}

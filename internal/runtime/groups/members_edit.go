@@ -162,22 +162,27 @@ func (n *Node) recentList(version uint64) *members.List {
 
 // AnnounceAddress is a task for one of the cluster's first members. mesh is this node's address for
 // peers, as its configuration gives it. If the stored list has another address, the task corrects
-// the list, because a node that has joined later knows only the addresses in the list. It does
-// nothing if mesh is the member's former address. A move is recorded in the list before the node
-// restarts at its new address, and must not be undone meanwhile.
+// the list, because a node that has joined later knows only the addresses in the list. If the
+// member was ever moved, the task only logs the difference ([members.ErrMoved]).
 func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
 	list := n.Members()
 	own := list.Member(n.config.Replica)
-	if list.Version == 0 || own.Mesh == mesh || own.Former == mesh {
+	if list.Version == 0 || own.Mesh == mesh {
 		return nil
 	}
-	report, err := n.Edit(ctx, &members.Request{
+	request := &members.Request{
 		Action: members.ActionAddress, Node: int(own.Node), Address: members.Address{Mesh: mesh},
 		Configured: true,
-	})
-	if err == nil && report.Refusal != "" {
+	}
+	var refusal string
+	if own.Former != "" { // The stored list decides, so the warning does not wait for a quorum.
+		refusal = members.ErrMoved.Error()
+	} else if report, err := n.Edit(ctx, request); err == nil {
+		refusal = report.Refusal
+	}
+	if refusal != "" {
 		n.config.Log.Warn("the member list keeps another address for this node", "listed", own.Mesh,
-			"configured", mesh, "reason", report.Refusal)
+			"configured", mesh, "reason", refusal)
 	}
 	return nil // The only error is the end of the context.
 }

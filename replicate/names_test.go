@@ -134,3 +134,19 @@ func TestWrongNamesInPeersAreRefused(t *testing.T) {
 	_, err = replicate.Open(config, newCounter)
 	require.ErrorContains(t, err, "node 0 has no name")
 }
+
+// A pod that is called c gets the volume of b, and an address that no member has.
+func TestJoinRefusesTheDirectoryOfAnotherName(t *testing.T) {
+	t.Parallel()
+	c := named(t, "a", "b")
+	require.NoError(t, replicate.Format(c.configs[1], replicate.NewCluster))
+	join := func(own string) error {
+		return replicate.Join(c.ctx, c.configs[1], own, c.configs[1].Peers[0])
+	}
+	require.ErrorContains(t, join("c=fresh.invalid:1"), `member "b", but this node has the name "c"`)
+	require.NoError(t, join("b=fresh.invalid:1"))
+	require.NoError(t, join("fresh.invalid:1"))
+
+	c = formatted[*counter](t, 2)
+	require.NoError(t, join("c=fresh.invalid:1"), "the member has no name yet")
+}

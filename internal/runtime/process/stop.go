@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"go.uber.org/multierr"
@@ -25,6 +26,7 @@ const awaitPause = 5 * time.Millisecond
 // to do. Close calls stopped when the event loops have ended, before it unlocks the directory. Both
 // functions may be nil.
 func (p *Process) Close(drain func(context.Context) error, stopped func() error) (err error) {
+	p.closing.Store(true)
 	ctx, cancel := context.WithTimeout(context.Background(), p.config.Shutdown)
 	defer cancel()
 	if p.node != nil {
@@ -49,6 +51,27 @@ func (p *Process) Close(drain func(context.Context) error, stopped func() error)
 		return err
 	}
 	return multierr.Append(err, p.closeDirectory())
+}
+
+// listenerGrace is how long a process goes on after its listener was closed from outside. A program
+// that shuts down may close its port first and its node next, which is no failure.
+const listenerGrace = time.Second
+
+// watchListener is the task that stops the process if the mesh's listener is closed from outside.
+// The open connections still work, so the node first hands its primaries over.
+func (p *Process) watchListener(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-p.mesh.ListenerClosed():
+	}
+	systemClock{}.Wait(ctx, nil, listenerGrace)
+	p.handOver(ctx)
+	if p.closing.Load() {
+		return nil
+	}
+	return fmt.Errorf("the listener was closed, so no peer could connect again; close the node "+
+		"before its listener: %w", net.ErrClosed)
 }
 
 // awaitWorkers waits for all goroutines that use the disk, for at most Config.Shutdown.

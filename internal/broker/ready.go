@@ -33,10 +33,10 @@ func (b *Broker) Readiness() func(*Group) groups.Unready {
 	}
 }
 
-// Serving reports whether the group has a primary that requests can reach from here. Call it in an
-// event-loop iteration of the group's shard.
+// Serving reports whether the group has a primary with a quorum that requests can reach from here.
+// Call it in an event-loop iteration of the group's shard.
 func (g *Group) Serving() bool {
-	return g.broker.runtime.Serves(g.Host().Standing()) && !g.Host().Halted()
+	return g.broker.runtime.HasPrimary(g.Host().Standing()) && !g.Host().Halted()
 }
 
 // covers reports whether followed, the metadata op up to which this node has started the

@@ -79,6 +79,21 @@ func (d *Detector) neighboursOf(node wire.ReplicaID, now *Verdict) Nodes {
 	return Nodes(d.LastReport(node).Links) | Only(node)
 }
 
+// ReachedBy returns the nodes to which a peer that is up has a route, by the links that the peer
+// and its neighbours report. They include the peer and this node. known is false if one of those
+// reports is missing, or is outdated because its sender is not up.
+func (d *Detector) ReachedBy(peer wire.ReplicaID) (reached Nodes, known bool) {
+	now := d.Verdict()
+	for node := range d.neighboursOf(peer, now).All {
+		// Only a heartbeat that lists its sender's links has a clock.
+		if node != d.self && (!now.Up.Has(node) || d.LastReport(node).Clock == 0) {
+			return 0, false
+		}
+		reached |= d.neighboursOf(node, now)
+	}
+	return reached | Only(d.self), true
+}
+
 // relayFor returns a peer that has links to both this node and the given node, or the given node
 // itself if there is no such peer. It prefers a relay whose two links are not late, and reports in
 // prompt whether it has found one. Among such relays it prefers one that has had no recent trouble

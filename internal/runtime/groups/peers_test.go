@@ -203,3 +203,38 @@ func TestANodeGivesUpItsPrimariesOnlyIfItCanTellItsPeers(t *testing.T) {
 		assert.Equal(t, want, candidates, "level %d", level)
 	}
 }
+
+// Node 1 asks about its primary, node 0, in a cluster of five.
+func TestAnotherPrimaryHasAQuorumUnlessTheReportsShowOtherwise(t *testing.T) {
+	t.Parallel()
+	type links = map[wire.ReplicaID]detector.Nodes
+	for name, tc := range map[string]struct {
+		up      detector.Nodes
+		reports links
+		level   uint8
+		want    bool
+	}{
+		"direct links":  {nodesOf(0, 1, 2), links{0: nodesOf(1, 2), 2: nodesOf(0)}, 2, true},
+		"a relay":       {nodesOf(0, 1, 2), links{0: nodesOf(2), 2: nodesOf(0, 3)}, 2, true},
+		"no quorum":     {nodesOf(0, 1), links{0: nodesOf(1)}, 2, false},
+		"an old report": {nodesOf(0, 1), links{0: nodesOf(1), 2: nodesOf(0, 1, 3, 4)}, 2, false},
+		"level 1":       {nodesOf(0, 1), links{0: nodesOf(1)}, 1, true},
+		"no report":     {nodesOf(0, 1), nil, 2, true},
+	} {
+		n := newCluster(t, 5, First, func(config *Config) {
+			config.MayFound = func() bool { return false } // An identity would raise the level.
+		}).nodes[1]
+		n.HoldLevel(tc.level)
+		n.assume(detector.Verdict{Up: tc.up, Links: nodesOf(0)})
+		for node := range wire.ReplicaID(5) {
+			report := &wire.Heartbeat{}
+			if linked, has := tc.reports[node]; has {
+				report.Links, report.Clock = uint8(linked), 1
+			}
+			n.peers.Report(node, report)
+		}
+		at := vsr.Standing{Status: vsr.StatusNormal, Primary: 0}
+		assert.Equal(t, tc.want, n.HasPrimary(at), name)
+		assert.True(t, n.Serves(at), "%s: requests take the same route", name)
+	}
+}

@@ -16,7 +16,7 @@ const (
 	UnreadyOldCopy    Unready = "old_copy"    // Its directory is an old copy, and not repaired yet.
 	UnreadyCorrupt    Unready = "corrupt"     // A segment or the snapshot is not repaired yet.
 	UnreadyPassedOver Unready = "passed_over" // Its node refuses clients; other nodes serve them.
-	UnreadyNoPrimary  Unready = "no_primary"  // It reaches no primary, or as primary no quorum.
+	UnreadyNoPrimary  Unready = "no_primary"  // It reaches no primary that has a quorum.
 	UnreadyJoining    Unready = "joining"     // It has not learned yet how far the group has come.
 	UnreadyFetching   Unready = "fetching"    // Ops or a checkpoint remain to be fetched.
 	UnreadyReplaying  Unready = "replaying"   // It has not executed the log that it adopted.
@@ -38,7 +38,7 @@ func (g *Group) Unready() Unready {
 		return UnreadyCorrupt
 	case g.node.PassedOver(g.node.config.Replica):
 		return UnreadyPassedOver
-	case !g.node.Serves(now):
+	case !g.node.HasPrimary(now):
 		return UnreadyNoPrimary
 	case progress.Unconfirmed:
 		return UnreadyJoining
@@ -56,6 +56,20 @@ func (g *Group) Unready() Unready {
 func (n *Node) Serves(at vsr.Standing) bool {
 	return at.Status == vsr.StatusNormal && n.Reaches(at.Primary) && !n.PassedOver(n.config.Replica) &&
 		(at.Primary != n.config.Replica || n.ReachesQuorum())
+}
+
+// HasPrimary is [Node.Serves], but also requires that another node, as the primary, has a quorum.
+// It decides what this node reports. Requests are routed by Serves alone, because the primary knows
+// its own links sooner, and refuses a request if it has no quorum.
+func (n *Node) HasPrimary(at vsr.Standing) bool {
+	if !n.Serves(at) {
+		return false
+	}
+	if at.Primary == n.config.Replica || !n.Holds(failoverLevel) {
+		return true
+	}
+	reached, known := n.peers.ReachedBy(at.Primary)
+	return !known || n.isQuorum(reached)
 }
 
 // SoleRelay returns a peer that must not be restarted: it relays around a broken link of this node,

@@ -199,17 +199,18 @@ func TestTheStoredProgramOfEachReleaseReadsItsData(t *testing.T) {
 // From 0.13.0 on, a release also stores three named voters and a reader. One voter is marked as an
 // old copy, and must heal.
 func TestTheStoredNamesReaderAndMarkOfEachReleaseOpen(t *testing.T) {
-	forEachStored(t, "named/data.tar.zst", readStoredData)
+	forEachStored(t, "named/north.tar.zst", readStoredData)
 }
 
 // fixedPorts is held while a stored program runs. The programs of all releases use the same ports.
 var fixedPorts sync.Mutex
 
-// readStoredData builds the program that has written an archive, and lets it check that data.
-func readStoredData(t *testing.T, _, archive string) {
+// readStoredData builds the program that has written the archives beside a file, and lets it
+// check their data.
+func readStoredData(t *testing.T, _, file string) {
 	fixedPorts.Lock()
 	defer fixedPorts.Unlock()
-	dir, folder := t.TempDir(), filepath.Dir(archive)
+	dir, folder := t.TempDir(), filepath.Dir(file)
 	program, source := filepath.Join(dir, "program"), filepath.Join(folder, "main.go")
 	if _, err := os.Stat(source); err != nil { // The data is that of the last release's program.
 		source = filepath.Join("testdata", lastRelease(t), filepath.Base(folder), "main.go")
@@ -223,7 +224,11 @@ func readStoredData(t *testing.T, _, archive string) {
 	_, err = read()
 	require.Error(t, err, "the negative control: no data")
 
-	untar(t, bytes.NewReader(decompress(t, archive)), dir)
+	archives, err := filepath.Glob(filepath.Join(folder, "*.tar.zst"))
+	require.NoError(t, err)
+	for _, archive := range archives {
+		untar(t, bytes.NewReader(decompress(t, archive)), dir)
+	}
 	out, err = read()
 	require.NoError(t, err, "%s", out)
 }

@@ -23,13 +23,8 @@ const (
 	Anything = "any property"
 )
 
-// The forms of an expectation. All but the first are common in public repositories.
+// The forms of an expectation that need no name. A comment with a name is a [claim].
 var (
-	// expectsName captures the word after EXPECT.
-	expectsName = regexp.MustCompile(`^\\\*\s*EXPECT(?:\s*:\s*|\s+)(\w+)\s*$`)
-	// expectsViolationOf captures a kind of property, which may be empty, and a name.
-	expectsViolationOf = regexp.MustCompile(`(?i)^\\\*\s*expect(?:\s*:|\s)\s*` +
-		`violat(?:ion|ed|es)\s+(?:(temporal|invariant)\s+)?(\w+)\s*$`)
 	// expectsViolation is the form for a cfg that has only one property.
 	expectsViolation = regexp.MustCompile(
 		`(?i)^\\\*\s*expect(?:ed)?\s*:\s*violat(?:ion|ed)\s*($|\()`)
@@ -99,52 +94,64 @@ func (c Config) expectable() []string {
 
 // expectedBy reads one comment. It returns "" for one that is in no known form.
 func (c Config) expectedBy(comment string, definitions func() []string) (string, error) {
-	if match := expectsViolationOf.FindStringSubmatch(comment); match != nil {
-		return c.violationOf(match[1], match[2])
-	}
-	word := ""
-	if match := expectsName.FindStringSubmatch(comment); match != nil {
-		word = match[1]
-	}
-	isMeant := func(name string) bool {
-		return strings.EqualFold(word, name) || suggest.IsNear(word, name)
-	}
+	said := claimOf(comment)
 	switch properties := lists.Unique(c.Names(Invariant, Property)); {
-	case slices.Contains(c.expectable(), word):
-		return word, nil
+	case said.isExact && slices.Contains(c.expectable(), said.words[0]):
+		return said.words[0], nil
 	case expectsFailure.MatchString(comment):
 		return Anything, nil
 	case expectsViolation.MatchString(comment) && len(properties) == 1:
 		return properties[0], nil
-	case word != "" &&
-		slices.ContainsFunc(slices.Concat(c.expectable(), []string{deadlock}, definitions()), isMeant):
-		return "", notChecked(word)
+	case !said.hasFailure() && !said.impliesFailure:
+		return "", nil
+	}
+	switch names := said.names(c.expectable(), definitions); {
+	case len(names) == 1:
+		return c.violationOf(said, names[0], definitions)
+	case len(names) == 0 && (said.has("temporal") || said.has("liveness")):
+		return c.anyProperty()
 	}
 	return "", nil
 }
 
-// violationOf reads the words after "violation". kind may be empty.
-func (c Config) violationOf(kind, name string) (string, error) {
-	names, properties := c.expectable(), lists.Unique(c.Names(Property))
-	if strings.EqualFold(kind, "temporal") {
-		names = properties
+// violationOf returns what a claim with one name expects. It returns "" if that word may be prose.
+func (c Config) violationOf(said claim, name string, definitions func() []string) (string, error) {
+	checked := c.expectable()
+	if said.has("temporal") && !strings.EqualFold(name, "temporal") {
+		checked = c.Names(Property)
 	}
-	alike := lists.Filter(lists.Unique(names), func(other string) bool {
+	alike := lists.Filter(lists.Unique(checked), func(other string) bool {
 		return strings.EqualFold(name, other)
 	})
-	switch isTemporal := kind == "" && strings.EqualFold(name, "temporal"); {
-	case slices.Contains(names, name):
+	isNear := func(other string) bool { return suggest.IsNear(name, other) }
+	switch {
+	case slices.Contains(checked, name):
 		return name, nil
-	case len(alike) == 1:
+	case len(alike) == 1 && said.hasFailure(): // "expect: safe" must not expect a violation of Safe.
 		return alike[0], nil
-	case isTemporal && len(properties) == 1:
-		return properties[0], nil
-	case isTemporal && len(properties) > 1:
-		return AnyProperty, nil
-	case isTemporal:
-		return "", notChecked(AnyProperty)
+	case said.followsFailure(name):
+		return "", notChecked(name)
+	case strings.EqualFold(name, "no") && said.hasFailure(): // Many specs define No.
+		return "", nil
+	case len(alike) == 1:
+		return "", fmt.Errorf(`this comment has %s in place of %s; to expect its violation, write `+
+			`"\* EXPECT %[2]s"`, name, alike[0])
+	case slices.ContainsFunc(append(c.expectable(), deadlock), isNear),
+		slices.Contains(definitions(), name):
+		return "", notChecked(name)
 	}
-	return "", notChecked(name)
+	return "", nil
+}
+
+// anyProperty returns what stands for any name under PROPERTY.
+func (c Config) anyProperty() (string, error) {
+	switch properties := lists.Unique(c.Names(Property)); len(properties) {
+	case 0:
+		return "", notChecked(AnyProperty)
+	case 1:
+		return properties[0], nil
+	}
+	return AnyProperty, nil
 }
 
 func notChecked(name string) error {

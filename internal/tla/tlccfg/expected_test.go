@@ -10,18 +10,23 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 	t.Parallel()
 	read := func(comment string) (Expectation, error) {
 		return Parse("INVARIANT Alone\n" + comment + "\nPROPERTY Ends").
-			Expected(func() []string { return []string{"Unlisted"} })
+			Expected(func() []string { return []string{"Unlisted", "Pass", "No"} })
 	}
 	for want, comments := range map[string][]string{
 		"Alone": {
 			`\* EXPECT Alone`, "\t\\*EXPECT  Alone \r", `\* expect: violation Alone`,
 			`\* expect: violated Alone`, `\* expect: VIOLATES Alone`, `\* EXPECT: Alone`,
 			"\\* EXPECTED TO FAIL\n\\* EXPECT Alone", "\\* EXPECT Alone\n\\* expect: fail",
+			`\* expect: fail Alone`, `\* EXPECT: invariant Alone`, `\* expect: Alone`,
+			`\* expect: Invariant Alone is violated.`, `\* Expected: "Alone" fails (see (2) below)`,
+			`\* expected violation of 'Alone' (a remark that goes on`, `\* EXPECTED: Alone violated`,
 		},
 		"Ends": {
 			`\* EXPECT Ends`, "\\* EXPECT Ends\n\\* expect: violated Ends",
 			`\* expect: violation temporal`,
 			`\* EXPECT: violation TEMPORAL Ends`, `\* EXPECT violation Temporal`,
+			`\* EXPECT: liveness`, `\* expect: Temporal properties were violated`,
+			`\* expect: Action property Ends is violated`,
 		},
 		"Deadlock":  {`\* EXPECT Deadlock`, `\* EXPECT: violation DEADLOCK`},
 		Assertion:   {`\* EXPECT Assert`, `\* expect: violation assert`},
@@ -42,6 +47,10 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 		`\* EXPECT success`, `\* expect: holds`, `\* Expect Alone to hold`, `\* EXPECT Renamed`,
 		`\* expect Alone`, `(* EXPECT Alone *)`, `\* EXPECT Alone Ends`, `\* expect: violated`,
 		`\* Expected to fail only with four nodes`, `\* expect: failure`, `\* EXPECTED RESULTS`,
+		`\* EXPECT: pass`, `\* EXPECT: Unlistde`, `\* Expected: No violation`, `\* Expected: Alone`,
+		`\* Expected: Alone (holds)`, `\* EXPECT Alone (holds)`, `\* expect: Alone is not violated`,
+		`\* expect: pass 30 checks 2`, `\* expects Alone violated`, `\* expect: Alone выполняется`,
+		`\* EXPECT`, `\* EXPECT: invariant`,
 	} {
 		got, err := read(comment)
 		assert.NoError(t, err, comment)
@@ -50,10 +59,12 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 	for want, comments := range map[string][]string{
 		"violation of Alone, but": {`\* expect: violation temporal Alone`},
 		"does not check it": {
-			`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`, `\* EXPECT alone`,
-			`\* EXPECT: Unlisted`, `\* EXPECT: Unlistde`, "CHECK_DEADLOCK FALSE \\* EXPECT Deadlock",
+			`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`,
+			`\* expect: fail Renamed`, `\* Expected: Unlisted is violated`, `\* expect: Aloen fails`,
+			`\* EXPECT: Unlisted`, "CHECK_DEADLOCK FALSE \\* EXPECT Deadlock",
 		},
-		"3: the cfg expects": {"\\* EXPECT Alone\n\\* EXPECT Ends"},
+		`write "\* EXPECT Alone"`: {`\* EXPECT alone`, `\* expect: alone`},
+		"3: the cfg expects":      {"\\* EXPECT Alone\n\\* EXPECT Ends"},
 	} {
 		for _, comment := range comments {
 			_, err := read(comment)
@@ -102,4 +113,23 @@ func TestAViolationNeedsNoNameIfTheCfgHasOneProperty(t *testing.T) {
 		assert.NoError(t, err, text)
 		assert.Equal(t, want, got.Property, text)
 	}
+}
+
+func TestAPropertyMayHaveAWordOfTheRuleAsItsName(t *testing.T) {
+	t.Parallel()
+	read := func(text string) (Expectation, error) {
+		return Parse(text).Expected(func() []string { return []string{"Liveness"} })
+	}
+	for comment, want := range map[string]string{
+		`\* EXPECT Liveness`: "Liveness", `\* expect: violation Liveness`: "Liveness",
+		`\* EXPECT: liveness`: AnyProperty, `\* EXPECT Fail`: "Fail",
+		`\* expect: Invariant Invariant is violated`: "Invariant",
+		`\* expect: Invariant Safe is violated`:      "Safe",
+	} {
+		got, err := read("INVARIANT Invariant Safe Fail PROPERTY Liveness Ends " + comment)
+		assert.NoError(t, err, comment)
+		assert.Equal(t, want, got.Property, comment)
+	}
+	_, err := read(`PROPERTY Ends \* EXPECT Liveness`)
+	assert.ErrorContains(t, err, "violation of Liveness, but does not check it")
 }

@@ -7,10 +7,12 @@
 // ways.
 //
 // TLC runs some operators of CommunityModules in Java, and their TLA+ text may give other results.
-// Read replaces the text of the folds, in repair.go. The cache keeps the files as they were
-// fetched. The text of the other such operators is only a placeholder, whose use [Placeholder]
-// finds. A module that is useless without its Java is not fetched, and neither is a standard module
-// or a module that has only proofs.
+// Read replaces the text of the folds and of SetToSeq, and limits Bitwise to natural numbers, in
+// repair.go. The cache keeps the files as they were fetched.
+//
+// The text of the other such operators is only a placeholder, whose use [Placeholder] finds. A
+// module that is useless without its Java is not fetched, and neither is a standard module or a
+// module that has only proofs.
 //
 // After a change of files.txt, compare each Java override with its text again, and run the tests of
 // CommunityModules on what Read returns.

@@ -25,7 +25,6 @@ const (
 	fileBytesMax = 1 << 20
 	// fileTimeMax includes the pauses between the attempts, of which there are at most five.
 	fileTimeMax = 3 * time.Minute
-	pauseMax    = 30 * time.Second
 )
 
 // Fetch puts the libraries and their licences into the folder of [Dir]. It asks the server only for
@@ -66,12 +65,15 @@ func download(ctx context.Context, address string) (_ []byte, err error) {
 	if err != nil {
 		return nil, errors.New("the address is no URL") // Go's error would show its password.
 	}
-	response, err := retryingClient().Do(request)
+	response, err := retryingClient().StandardClient().Do(request)
 	if err != nil {
 		return nil, errors.Unwrap(err) // The caller names the file.
 	}
 	defer func() { err = multierr.Append(err, response.Body.Close()) }()
-	if response.StatusCode != http.StatusOK {
+	if wait := askedWait(response); !endsInTime(ctx, wait) {
+		return nil, fmt.Errorf("%s answers with status %d, and asks for a wait of %v; try again then",
+			request.URL.Host, response.StatusCode, wait.Round(time.Second))
+	} else if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s answers with status %d", request.URL.Host, response.StatusCode)
 	}
 	return io.ReadAll(io.LimitReader(response.Body, fileBytesMax))
@@ -79,18 +81,27 @@ func download(ctx context.Context, address string) (_ []byte, err error) {
 
 // retryingClient returns a client that asks again after a 429 or a 5xx. GitHub answers some
 // anonymous requests in that way. A machine without a network gets its error at once.
-func retryingClient() *http.Client {
+func retryingClient() *retryablehttp.Client {
 	client := retryablehttp.NewClient()
 	client.HTTPClient, client.Logger = http.DefaultClient, nil
 	client.ErrorHandler = retryablehttp.PassthroughErrorHandler
-	client.CheckRetry = func(_ context.Context, response *http.Response, err error) (bool, error) {
-		return err == nil && (response.StatusCode == http.StatusTooManyRequests ||
-			response.StatusCode >= http.StatusInternalServerError), nil
+	client.CheckRetry = func(ctx context.Context, response *http.Response, err error) (bool, error) {
+		mayPass := err == nil && (response.StatusCode == http.StatusTooManyRequests ||
+			response.StatusCode >= http.StatusInternalServerError)
+		return mayPass && endsInTime(ctx, askedWait(response)), nil
 	}
-	client.Backoff = func(least, most time.Duration, attempt int, r *http.Response) time.Duration {
-		return min(retryablehttp.DefaultBackoff(least, most, attempt, r), pauseMax)
-	}
-	return client.StandardClient()
+	return client
+}
+
+// askedWait returns the wait in the header Retry-After of a refusal, or 0.
+func askedWait(response *http.Response) time.Duration {
+	return retryablehttp.DefaultBackoff(0, 0, 0, response)
+}
+
+// endsInTime reports whether a wait ends before the deadline that a context must have.
+func endsInTime(ctx context.Context, wait time.Duration) bool {
+	deadline, _ := ctx.Deadline()
+	return wait == 0 || wait < time.Until(deadline)
 }
 
 // store gives a file its name only when it is whole, because a check may be reading the folder.

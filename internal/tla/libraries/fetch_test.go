@@ -1,6 +1,7 @@
 package libraries
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -78,4 +80,29 @@ func TestOnlyARefusalThatMayPassIsRetried(t *testing.T) {
 		assert.ErrorContains(t, err, fmt.Sprint("status ", status))
 		assert.Equal(t, want, requests.Load(), status)
 	}
+}
+
+func TestAWaitIsObeyedOrNamed(t *testing.T) {
+	t.Parallel()
+	client := retryingClient()
+	refusal := &http.Response{
+		StatusCode: http.StatusTooManyRequests, Header: http.Header{"Retry-After": {"60"}},
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), fileTimeMax)
+	defer cancel()
+	retries, err := client.CheckRetry(ctx, refusal, nil)
+	require.NoError(t, err)
+	assert.True(t, retries)
+	assert.Equal(t, time.Minute, client.Backoff(client.RetryWaitMin, client.RetryWaitMax, 0, refusal))
+
+	var requests atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		w.Header().Set("Retry-After", "600")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	defer server.Close()
+	_, err = download(t.Context(), server.URL)
+	assert.ErrorContains(t, err, "status 429, and asks for a wait of 10m0s")
+	assert.EqualValues(t, 1, requests.Load())
 }

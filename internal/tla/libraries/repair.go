@@ -20,6 +20,8 @@ var repairs = map[string][]string{
 		"FoldFunctionOnSet(op(_,_), base, fun, indices) == " + fold("indices", "op(fun[key], sofar)"),
 	},
 	"SequencesExt": {
+		// The text filters all functions to the set, which are too many for TLC at eight members.
+		"SetToSeq(S) == LET base == <<>> IN " + fold("S", "Append(sofar, key)"),
 		"FoldSeq(op(_, _), base, seq) == " + fold("DOMAIN seq", "op(seq[key], sofar)"),
 		`AllSubSeqs(s) == {LET kept == SelectSeq([i \in 1..Len(s) |-> i], LAMBDA i : i \in D) ` +
 			`IN [k \in 1..Len(kept) |-> s[kept[k]]] : D \in SUBSET (1..Len(s))}`,
@@ -29,6 +31,15 @@ var repairs = map[string][]string{
 			`LET copies[n \in 0..B[key]] == IF n = 0 THEN sofar `+
 				`ELSE CHOOSE next \in {op(before, key) : before \in {copies[n - 1]}} : TRUE `+
 				`IN copies[B[key]]`),
+	},
+}
+
+// domains has, by module, the left sides of definitions and the arguments for which their text
+// agrees with their Java. The Java takes a negative number as its 32 bits.
+var domains = map[string][][2]string{
+	"Bitwise": {
+		{"x & y", `x >= 0 /\ y >= 0`}, {"x | y", `x >= 0 /\ y >= 0`}, {"x ^^ y", `x >= 0 /\ y >= 0`},
+		{"Not(a)", "a >= 0"}, {"shiftR(n,pos)", `n >= 0 /\ pos >= 0`},
 	},
 }
 
@@ -53,5 +64,20 @@ func repair(module string, text []byte) []byte {
 		text = bytes.Replace(text, []byte("\n"+left+" =="),
 			[]byte("\n"+definition+" LOCAL Unrepaired"+left+" =="), 1)
 	}
+	// Outside its domain, an operator ends in an error that names the module. An Assert would count
+	// as a violation.
+	for _, domain := range domains[module] {
+		left := "\n" + domain[0] + " =="
+		text = bytes.Replace(text, []byte(left),
+			[]byte(left+" IF ~("+domain[1]+`) THEN CHOOSE none \in {} : TRUE ELSE`), 1)
+	}
 	return text
+}
+
+// Limit returns a sentence about the arguments that the text of a module refuses, or "".
+func Limit(module string) string {
+	if domains[module] == nil {
+		return ""
+	}
+	return "The fetched text of " + module + " takes no negative number. "
 }

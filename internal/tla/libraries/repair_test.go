@@ -16,6 +16,9 @@ func Repaired(module string) []byte {
 		left, _, _ := strings.Cut(definition, " == ")
 		text += left + " ==\n  FALSE\n"
 	}
+	for _, domain := range domains[module] {
+		text += domain[0] + " ==\n  0\n"
+	}
 	return repair(module, []byte(text+"====\n"))
 }
 
@@ -30,5 +33,10 @@ func TestEachRepairAppliesToTheFetchedText(t *testing.T) {
 			t.Skip("SKIPPED: the libraries have not been fetched")
 		}
 		assert.Equal(t, len(definitions), bytes.Count(text, []byte("LOCAL Unrepaired")), module)
+	}
+	for module, limited := range domains {
+		text, err := Read(dir, module)
+		require.NoError(t, err)
+		assert.Equal(t, len(limited), bytes.Count(text, []byte("CHOOSE none")), module)
 	}
 }

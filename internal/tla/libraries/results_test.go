@@ -17,6 +17,8 @@ Push(item, list) == Append(list, item)
 ASSUME FoldSet(Push, <<0>>, {3, 1, 2}) = <<0, 1, 2, 3>>
 ASSUME FoldSet(Push, <<0>>, {}) = <<0>>
 ASSUME FoldFunctionOnSet(Push, <<>>, <<"c", "b", "a">>, {3, 1}) = <<"c", "a">>
+ASSUME SetToSeq({3, 1, 2}) = <<1, 2, 3>> /\ SetToSeq({}) = <<>>
+ASSUME SetToSeq(1..100) = [i \in 1..100 |-> i]
 ASSUME FoldSeq(Push, <<>>, <<3, 1, 3>>) = <<3, 1, 3>>
 ASSUME AllSubSeqs(<<2, 1, 2>>) = {<<>>, <<1>>, <<2>>, <<2, 1>>, <<1, 2>>, <<2, 2>>, <<2, 1, 2>>}
 ASSUME AllSubSeqs(<<>>) = {<<>>}
@@ -36,4 +38,15 @@ func TestTheRepairedOperatorsHaveTheResultsOfTheirJava(t *testing.T) {
 	job := tlc.Job{Files: files, Module: "Results", Short: true}
 	_, err := tlatest.Tools(t).Check(t.Context(), job)
 	require.NoError(t, err)
+}
+
+func TestBitwiseRefusesANegativeNumber(t *testing.T) {
+	t.Parallel()
+	job := tlc.Job{Module: "Mask", Short: true, Files: map[string][]byte{
+		"Bitwise.tla": libraries.Repaired("Bitwise"),
+		"Mask.tla": []byte("---- MODULE Mask ----\nEXTENDS Integers, Bitwise\n" +
+			"ASSUME (1 | 2) = 0\nASSUME ((-1) | 2) = 0\n====\n"),
+	}}
+	_, err := tlatest.Tools(t).Check(t.Context(), job)
+	require.ErrorContains(t, err, "of module Bitwise")
 }

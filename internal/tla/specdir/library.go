@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/libraries"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -84,8 +85,9 @@ func (f *Folder) AboutOverrides(detail string) string {
 	for _, module := range f.uncompiled {
 		position := regexp.MustCompile(`(?m)\d (in|of module) ` + regexp.QuoteMeta(module) + `$`)
 		if position.MatchString(detail) {
-			return "TLC evaluated the TLA+ definitions of " + module + ", because its Java " +
-				"overrides are missing. The two can differ, so name the library's jar with --library"
+			return libraries.Limit(module) + "TLC evaluated the TLA+ definitions of " + module +
+				", because its Java overrides are missing. The two can differ, so name the library's jar " +
+				"with --library"
 		}
 	}
 	return ""

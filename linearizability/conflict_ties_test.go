@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -91,4 +92,21 @@ func TestAHeadlineIsTrueIfTimesAreEqual(t *testing.T) {
 			assert.True(t, hasAll(w.pointers(), w.named()), "%s\n%v", report.Summary(), w.Operations)
 		})
 	}
+}
+
+// Without a valid order of the early operations, each question would search the whole history.
+func TestALongHistoryWithTiesGetsItsConflictInLittleMemory(t *testing.T) {
+	t.Parallel()
+	b := registerHistory()
+	const writes = 10_000
+	for i := range int64(writes) {
+		b.during(2*i, 2*i+1, write(fmt.Sprint(i))).during(2*i+1, 2*i+2, read(fmt.Sprint(i)))
+	}
+	b.during(2*writes, 2*writes+1, read(fmt.Sprint(writes-2)))
+	options := CheckOptions{MemoryMaxBytes: 3 << 20}
+	w := mustCheck(t, &byOneClient(b).history, options).Witness
+	require.NotNil(t, w.Conflict)
+	assert.Equal(t, ConflictStale, w.Conflict.Kind)
+	assert.Equal(t, Text(fmt.Sprint(writes-1)), w.Conflict.First.Input.Value)
+	assert.Equal(t, []Value{Text(fmt.Sprint(writes - 1))}, w.expected.values)
 }

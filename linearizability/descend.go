@@ -22,6 +22,16 @@ type choice struct {
 	placed uint64
 }
 
+// newDescent returns a searcher that has only the empty order so far.
+func newDescent(
+	ended func() StopReason, spec *specification, bounds limits, empty *order,
+) *searcher {
+	return &searcher{
+		spec: spec, ended: ended, limits: bounds, stepBytes: descentStepBytes, stop: StopNone,
+		deepest: empty,
+	}
+}
+
 // descend reports whether it found a valid order of all candidates, depth first from the empty
 // order at. moves has the precomputed facts about each candidate. Most histories have such an
 // order. For n operations, Porcupine stores n/8 bytes at each step, so that it can prove that no

@@ -52,13 +52,14 @@
 // descent, then looks for an order (descend.go). If it finds none, Porcupine decides. For a model
 // that the caller supplies, two more searches come before the descent. The first follows the order
 // of the returns (custom_quick.go). The second branches only where the state changes (lazy.go), and
-// does not try each subset of the pending operations (lazy_pending.go). Tests compare each method
-// with Porcupine or brute force.
+// does not try each subset of the pending operations (lazy_pending.go). A register with few values
+// and pending writes gets that second search too (lazy_register.go). Tests compare each method with
+// Porcupine or brute force.
 //
-// A direct method, or a short part of the history, can show a violation without a complete search.
-// Porcupine then gets up to 30,000 steps to find an order all the same (confirm.go). If it finds
-// one, the verdict is undecided. That check does not cover kafka, unique-ids and serializable
-// polls.
+// A direct method, a short part of the history, or that search of a register can show a violation
+// without Porcupine. Porcupine then gets up to 30,000 steps to find an order all the same
+// (confirm.go). If it finds one, the verdict is undecided. That check does not cover kafka,
+// unique-ids and serializable polls.
 //
 // A client's operation precedes its next one even if a coarse clock gives the return and the next
 // call the same timestamp. client_order.go adds that constraint to each method.

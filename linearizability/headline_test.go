@@ -132,3 +132,14 @@ func TestTheHeadlineOfACallersModel(t *testing.T) {
 		assert.Contains(t, r.Explanation(), says)
 	}
 }
+
+func TestARefusedSwapThatReturnsWithTheReadIsNotPending(t *testing.T) {
+	t.Parallel()
+	for _, readEnds := range []int{4, 5} {
+		r := checkLines(t, "register", lin.CheckOptions{},
+			line(0, 0, 1, writing("write", "1")),
+			line(1, 2, 5, `"kind":"cas","input":{"from":1,"to":2},"output":{"ok":false}`),
+			line(2, 3, readEnds, reading("read", "2")))
+		assert.Contains(t, r.Explanation(), "it read 2, but the register held 1;")
+	}
+}

@@ -35,13 +35,14 @@ const (
 
 // Lin returns the benchmarks of the linearizability checker: a million operations of 64 clients,
 // 1% of them pending, from memory and from files; smaller histories both with and without
-// Porcupine's search; and one with a stale read. A job fails only on a wrong verdict.
+// Porcupine's search; one with a stale read; and faulty ones with few values and many timeouts. A
+// job fails only on a wrong verdict.
 func Lin() []runner.Job {
 	return []runner.Job{
 		benchLong(lin.Register), benchLong(lin.Partition),
 		benchShared(lin.Register), benchShared(lin.Partition),
 		benchFile(lin.FormatJepsenEDN, longLin), benchFile(lin.FormatJSONL, longLin),
-		benchStaleRead(staleLin),
+		benchStaleRead(staleLin), benchTimeouts(timeoutsHistories, timeoutsOperations),
 	}
 }
 

@@ -23,3 +23,9 @@ func TestTheBenchmarkOfAStaleReadFindsIt(t *testing.T) {
 	c := benchStaleRead(500).Run(t.Context())[0]
 	assert.Equal(t, runner.Passed, c.Status, c.Reason)
 }
+
+func TestTheBenchmarkOfTimeoutsFindsItsFaults(t *testing.T) {
+	t.Parallel()
+	c := benchTimeouts(5, 20).Run(t.Context())[0]
+	assert.Equal(t, runner.Passed, c.Status, c.Reason)
+}

@@ -1,13 +1,16 @@
 package check
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // A cfg may switch an action off on purpose, so an action that is never taken is usually only a
@@ -15,6 +18,69 @@ import (
 //
 //	Down == floor' = floor - 1 /\ UNCHANGED <<floor, door>>
 //	Down == floor = floor - 1 /\ UNCHANGED door
+//
+// The first is a clash, and its text does not prove a slip. Beside UNCHANGED x, the conjunct x' = e
+// can be a test, as in a spec that validates a log. So the action must have failed at the clash.
+
+// slip is what is suspicious in the text of one action. Its zero value is nothing.
+type slip struct {
+	// missing describes the variables that get no value.
+	missing string
+	clashes []clash
+	// branch is the formula of an action that has no name.
+	branch *sany.Node
+}
+
+// clash is a variable that one conjunct assigns and another one keeps.
+type clash struct {
+	text string
+	// later is the conjunct that TLC evaluates second, which is the one that can be false.
+	later sany.Place
+}
+
+// Attempter tries actions in the states of a search that has found so many distinct ones. It
+// returns their furthest attempts, by their names.
+type Attempter func(actions []explain.Action, distinct int) (map[string]explain.Furthest, error)
+
+// accountForUntaken enters the actions that a whole search has never taken. attempt may be nil.
+func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, attempt Attempter) {
+	slips := e.slipsIn(untaken)
+	var clashing []explain.Action
+	for _, name := range untaken {
+		if s := slips[name]; s.missing == "" && len(s.clashes) > 0 {
+			action := explain.Action{Name: name}
+			if s.branch != nil {
+				action.Branch = new(s.branch.Place())
+			}
+			clashing = append(clashing, action)
+		}
+	}
+	var attempts map[string]explain.Furthest
+	err := errors.New("there is no evaluator")
+	if len(clashing) > 0 && attempt != nil {
+		attempts, err = attempt(clashing, e.run.Distinct)
+	}
+	for _, name := range untaken {
+		part, s := l.Enter(account.KindAction, name, ""), slips[name]
+		furthest, isTried := attempts[name]
+		failed := slices.IndexFunc(s.clashes, func(c clash) bool {
+			return slices.Contains(furthest.Places, c.later)
+		})
+		switch {
+		case s.missing != "":
+			part.Leave("never taken, and " + s.missing)
+		case len(s.clashes) == 0:
+			part.Excuse(neverTaken)
+		case failed >= 0:
+			part.Leave("never taken, and " + s.clashes[failed].text + "; remove one of the two")
+		case !isTried && err != nil:
+			part.Leave(fmt.Sprintf("never taken, and %s; it is not known whether the action fails "+
+				"there: %.300s", s.clashes[0].text, runner.OneLine(err.Error())))
+		default:
+			part.Excuse(strings.TrimSuffix("never taken; "+s.clashes[0].text+"; "+furthest.Reason, "; "))
+		}
+	}
+}
 
 // slipFinder looks for those slips in the actions that a search has never taken.
 type slipFinder struct {
@@ -23,7 +89,7 @@ type slipFinder struct {
 	replaced map[*sany.Node]*sany.Node
 	untaken  []string
 	// slips describes each slip, by the name of its action in untaken.
-	slips map[string]string
+	slips map[string]slip
 	seen  map[visit]bool
 }
 
@@ -35,18 +101,18 @@ type visit struct {
 }
 
 // slipsIn describes the slips in some actions, by their names.
-func (e evidence) slipsIn(untaken []string) map[string]string {
+func (e evidence) slipsIn(untaken []string) map[string]slip {
 	if len(untaken) == 0 {
 		return nil
 	}
 	f := slipFinder{
 		evidence: e, replaced: e.config.Replaced(e.tree, e.module), untaken: untaken,
-		slips: map[string]string{}, seen: map[visit]bool{},
+		slips: map[string]slip{}, seen: map[visit]bool{},
 	}
 	f.flow = sany.NewFlow(e.tree, f.replaced, e.roots("SPECIFICATION", "NEXT", "CONSTANT")...)
 	for _, root := range e.roots("SPECIFICATION", "NEXT") {
 		if _, isReplaced := f.replaced[root]; !isReplaced {
-			f.judge(root.Name(), visit{root.Body(), true})
+			f.judge(root.Name(), visit{root.Body(), true}, nil)
 			f.descend(visit{root.Body(), true})
 		}
 	}
@@ -62,7 +128,7 @@ func (f *slipFinder) descend(v visit) {
 	x, operator := v.formula, f.tree.Operator(v.formula)
 	for _, a := range f.run.Counted {
 		if a.Branch != nil && *a.Branch == x.Place() {
-			f.judge(a.Label(), v)
+			f.judge(a.Label(), v, x)
 		}
 	}
 	inner := x.Operands()
@@ -71,7 +137,7 @@ func (f *slipFinder) descend(v visit) {
 		inner = []*sany.Node{x.Body()}
 	case f.isExpandable(operator):
 		inner = []*sany.Node{operator.Body()}
-		f.judge(operator.Name(), visit{operator.Body(), v.isWholeStep})
+		f.judge(operator.Name(), visit{operator.Body(), v.isWholeStep}, nil)
 	case name == "[]", name == "$SquareAct":
 		inner = inner[:1]
 	case name == "$IfThenElse", name == "$Pair":
@@ -97,19 +163,23 @@ func (f *slipFinder) isExpandable(entry *sany.Node) bool {
 	return entry.IsDefinition() && entry.Standard() == "" && !isReplaced
 }
 
-func (f *slipFinder) judge(action string, v visit) {
-	if !slices.Contains(f.untaken, action) || f.slips[action] != "" {
+// judge records the slip of an action. branch is its formula if it has no name, and otherwise nil.
+func (f *slipFinder) judge(action string, v visit, branch *sany.Node) {
+	if !slices.Contains(f.untaken, action) || f.slips[action].missing != "" {
 		return
 	}
 	conjuncts := f.conjunctsOf(v.formula, map[*sany.Node]bool{})
 	if v.formula.IsConstant() || slices.ContainsFunc(conjuncts, f.isFalse) {
 		return // It is switched off on purpose.
 	}
-	slip := f.assignedAndUnchanged(conjuncts)
-	if v.isWholeStep {
-		slip = cmp.Or(slip, f.withoutValue(v.formula))
+	for branch != nil && (branch.Tag() == "LetInNode" || branch.Tag() == "LabelNode") {
+		branch = branch.Body()
 	}
-	f.slips[action] = slip
+	found := slip{clashes: f.clashesAmong(conjuncts), branch: branch}
+	if v.isWholeStep {
+		found.missing = f.withoutValue(v.formula)
+	}
+	f.slips[action] = found
 }
 
 // conjunctsOf returns the formulas that each step of an action satisfies. It enters no INSTANCE,
@@ -142,21 +212,22 @@ func (f *slipFinder) isFalse(x *sany.Node) bool {
 	return f.tree.Operator(x).Standard() == "FALSE"
 }
 
-// assignedAndUnchanged describes a variable that one conjunct assigns and another one keeps.
-func (f *slipFinder) assignedAndUnchanged(conjuncts []*sany.Node) string {
-	for _, keeping := range conjuncts {
+// clashesAmong returns the clashes of some conjuncts, which are in the order of their evaluation.
+func (f *slipFinder) clashesAmong(conjuncts []*sany.Node) (clashes []clash) {
+	for i, keeping := range conjuncts {
 		if f.tree.Operator(keeping).Standard() != "UNCHANGED" {
 			continue
 		}
 		kept := f.itemsOf(keeping.Operands()[0], map[*sany.Node]bool{})
-		for _, x := range conjuncts {
+		for j, x := range conjuncts {
 			if variable := f.assignedBy(x); slices.Contains(kept, variable) {
-				return fmt.Sprintf("%s is assigned at %s, and is UNCHANGED at %s; remove one of the two",
-					variable.Name(), x.Where(), keeping.Where())
+				text := fmt.Sprintf("%s is assigned at %s, and is UNCHANGED at %s", variable.Name(),
+					x.Where(), keeping.Where())
+				clashes = append(clashes, clash{text, conjuncts[max(i, j)].Place()})
 			}
 		}
 	}
-	return ""
+	return clashes
 }
 
 // assignedBy returns the x of x' = e or x' \in S. It returns nil for x' = x and any other formula.

@@ -6,27 +6,94 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Translate returns a folder in which each algorithm that a module needs has a translation. Only
-// the copies in memory change. A mistake in an algorithm is a *[tlc.RunError].
+// Translate returns a folder in which each algorithm that a module needs has a translation. used
+// lists the names that the module must define, such as those of its cfg. Only the copies in memory
+// change. A mistake in an algorithm is a *[tlc.RunError].
+//
+// An imported module may only sketch an algorithm in a comment. So it is translated only if SANY or
+// the cfg misses a name that its translation can define.
 func Translate(
-	ctx context.Context, tools *tlc.Tools, f specdir.Folder, root string,
-) (specdir.Folder, error) {
-	for _, module := range f.Untranslated(root) {
-		own := f.Modules[module+".tla"]
-		translated, err := tools.TranslateWithOrigins(ctx, module, own)
-		if failure, ok := errors.AsType[*tlc.RunError](err); ok && failure.BadInput {
-			return f, &tlc.RunError{Module: root, BadInput: true, Message: aboutMistake(module, failure)}
-		} else if err != nil {
-			return f, err
+	ctx context.Context, tools *tlc.Tools, f specdir.Folder, root string, used []string,
+) (_ specdir.Folder, err error) {
+	pending := f.Untranslated(root)
+	needed := lists.Filter(pending, func(module string) bool { return module == root })
+	for len(pending) > 0 {
+		for _, module := range needed {
+			if f, err = translate(ctx, tools, f, root, module); err != nil {
+				return f, err
+			}
 		}
-		text, origins := withOrigins(string(own), translated)
-		f = f.WithTranslation(module, []byte(text), origins)
+		pending = lists.Filter(pending, func(m string) bool { return !slices.Contains(needed, m) })
+		if len(pending) == 0 {
+			break
+		}
+		if needed, err = neededAmong(ctx, tools, f, root, used, pending); len(needed) == 0 {
+			break
+		}
+	}
+	return f, err
+}
+
+var placeOfError = regexp.MustCompile(`^(\w+)\.tla:(\d+):`)
+
+// neededAmong returns those of some untranslated modules that can define the first missing name. It
+// leaves any other mistake in the modules to the check.
+func neededAmong(
+	ctx context.Context, tools *tlc.Tools, f specdir.Folder, root string, used, pending []string,
+) ([]string, error) {
+	job := tlc.Job{Files: f.Modules, Module: root, ClassPath: f.ClassPath, Dir: f.Dir}
+	text, err := tools.Export(ctx, job)
+	if failure, ok := errors.AsType[*tlc.RunError](err); ok {
+		place := placeOfError.FindStringSubmatch(failure.Message)
+		if place == nil {
+			return nil, nil
+		}
+		line, _ := strconv.Atoi(place[2]) // Too many digits give no line.
+		return f.Suppliers(pending, place[1], line, tlc.UnknownName(err)), nil
+	} else if err != nil {
+		return nil, err
+	}
+	tree, err := sany.Read(text)
+	if err != nil {
+		return nil, err
+	}
+	symbols := tree.Symbols(root)
+	for _, name := range used {
+		if suppliers := f.Suppliers(pending, root, 0, name); symbols[name] == "" && suppliers != nil {
+			return suppliers, nil
+		}
+	}
+	return nil, nil
+}
+
+func translate(
+	ctx context.Context, tools *tlc.Tools, f specdir.Folder, root, module string,
+) (specdir.Folder, error) {
+	if lines := f.AlgorithmLines(module); len(lines) > 1 {
+		return f, &tlc.RunError{Module: root, BadInput: true, Message: fmt.Sprintf("%s.tla:%d: found a "+
+			"second PlusCal algorithm, but the translator reads only that of line %d, even in a line "+
+			"comment; delete one of the two", module, lines[1], lines[0])}
+	}
+	own := f.Modules[module+".tla"]
+	translated, err := tools.TranslateWithOrigins(ctx, module, own)
+	if failure, ok := errors.AsType[*tlc.RunError](err); ok && failure.BadInput {
+		return f, &tlc.RunError{Module: root, BadInput: true, Message: aboutMistake(module, failure)}
+	} else if err != nil {
+		return f, err
+	}
+	text, origins := withOrigins(string(own), translated)
+	f = f.WithTranslation(module, []byte(text), origins)
+	if translated.ChecksTermination {
+		f = f.WithTermination(module)
 	}
 	return f, nil
 }

@@ -22,6 +22,8 @@ type edits struct {
 	origins []int
 	// flags has, by line, the flag whose expression stands there.
 	flags map[int]string
+	// mustTerminate says that the translated algorithm has the option -termination.
+	mustTerminate bool
 }
 
 // edited returns the folder with another text of a module. The receiver's maps stay as they are.
@@ -46,31 +48,36 @@ func (f Folder) WithTranslation(module string, text []byte, origins []int) Folde
 
 var moduleBound = regexp.MustCompile(`-{4,}\s*MODULE\b|={4,}`)
 
-// WithStatement returns the folder with a further statement at the end of a module, where it sees
-// all that the module does. flag is the source of the statement, such as --reach.
-func (f Folder) WithStatement(module, statement, flag string) Folder {
-	text, depth := f.Modules[module+".tla"], 0
-	code := codeOf(text)
+// endOfModule returns the offset of the line of equal signs that ends the first module of a text.
+func endOfModule(text []byte) (offset int, found bool) {
+	code, depth := codeOf(text), 0
 	for _, at := range moduleBound.FindAllStringIndex(code, -1) {
 		if code[at[0]] == '-' {
 			depth++
-			continue
-		}
-		depth--
-		if depth == 0 {
-			before := text[:at[0]]
-			longer := slices.Concat(before, []byte("\n"+statement+"\n"), text[at[0]:])
-			return f.edited(module, longer, func(e *edits) {
-				flags, first := map[int]string{}, bytes.Count(before, []byte("\n"))+2
-				maps.Copy(flags, e.flags)
-				for i := range 1 + strings.Count(statement, "\n") {
-					flags[first+i] = flag
-				}
-				e.flags = flags
-			})
+		} else if depth--; depth == 0 {
+			return at[0], true
 		}
 	}
-	return f // The module has no end, which its parser reports.
+	return 0, false
+}
+
+// WithStatement returns the folder with a further statement at the end of a module, where it sees
+// all that the module does. flag is the source of the statement, such as --reach.
+func (f Folder) WithStatement(module, statement, flag string) Folder {
+	text := f.Modules[module+".tla"]
+	end, hasEnd := endOfModule(text)
+	if !hasEnd {
+		return f // Its parser reports that.
+	}
+	longer := slices.Concat(text[:end], []byte("\n"+statement+"\n"), text[end:])
+	return f.edited(module, longer, func(e *edits) {
+		flags, first := map[int]string{}, bytes.Count(text[:end], []byte("\n"))+2
+		maps.Copy(flags, e.flags)
+		for i := range 1 + strings.Count(statement, "\n") {
+			flags[first+i] = flag
+		}
+		e.flags = flags
+	})
 }
 
 // Original returns the text of a module as the user has written it.

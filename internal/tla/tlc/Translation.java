@@ -13,7 +13,7 @@ import pcal.TLAtoPCalMapping;
 /**
  * Runs the PlusCal translator on the module that is the last argument. It then writes the file
  * "origins", which has a number for each line of the translated module: the line of the algorithm
- * from which it comes, or 0.
+ * from which it comes, or 0. The file "termination" says whether the module has that option.
  */
 public final class Translation {
   private Translation() {}
@@ -33,6 +33,7 @@ public final class Translation {
         origins.add(String.valueOf(originOf(origins.size(), text)));
       }
       Files.write(Path.of("origins"), origins);
+      Files.writeString(Path.of("termination"), String.valueOf(PcalParams.CheckTermination));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -52,6 +52,31 @@ func (c Config) Replacements() (names []string) {
 	return names
 }
 
+// ModelValues returns the model values that the assignments use.
+func (c Config) ModelValues() (names []string) {
+	for _, k := range c.Constants() {
+		if k.sign.Text == "=" {
+			names = append(names, lists.Filter(k.Members(), isModelValue)...)
+		}
+	}
+	return lists.Unique(names)
+}
+
+func isModelValue(atom string) bool {
+	return atom[0] != '"' && !number.MatchString(atom) && atom != "TRUE" && atom != "FALSE"
+}
+
+// WithModelValues returns the configuration in which each of some constants is the model value of
+// its name.
+func (c Config) WithModelValues(names []string) Config {
+	for _, name := range names {
+		if !slices.ContainsFunc(c.Constants(), func(k Constant) bool { return k.Name == name }) {
+			c = Parse(c.Text + "\nCONSTANT " + name + " = " + name + "\n")
+		}
+	}
+	return c
+}
+
 // Set returns the configuration with another value for a constant. A shell removes quotes and
 // braces, so they may be left out where the old value shows that they belong.
 func (c Config) Set(name, value string) (Config, error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -79,10 +80,14 @@ func (a *answers) editCopies(ctx context.Context, q question) (err error) {
 	}
 	ctx, stop := a.within(ctx)
 	defer stop()
-	a.dir.Folder, err = pluscal.Translate(ctx, tools, a.dir.Folder, q.cfg.Module)
+	config := tlccfg.Parse(q.configText())
+	a.dir.Folder, err = pluscal.Translate(ctx, tools, a.dir.Folder, q.cfg.Module, config.Definitions())
 	a.evaluated = a.dir.Folder
 	if all := a.f.own.expressions(); err == nil && len(all) > 0 {
-		a.evaluated, err = definer{tools, a.dir.Folder, q.cfg.Module}.define(ctx, all)
+		d := definer{tools, a.dir.Folder, q.cfg.Module, config.ModelValues()}
+		var defined extension
+		defined, err = d.define(ctx, all)
+		a.evaluated, a.modelValues = defined.folder, defined.modelValues
 	}
 	if len(a.f.own.reach) > 0 {
 		a.dir.Folder = a.evaluated
@@ -98,21 +103,37 @@ type definer struct {
 	tools  *tlc.Tools
 	folder specdir.Folder
 	module string
+	// modelValues has those of the cfg.
+	modelValues []string
 }
 
-// define returns the folder with the expressions. An error names the first bad one.
-func (d definer) define(ctx context.Context, all []expression) (specdir.Folder, error) {
+// extension is a module with expressions.
+type extension struct {
+	folder specdir.Folder
+	// modelValues has those that the module now declares as constants, because an expression names
+	// them.
+	modelValues []string
+}
+
+// evaluatedConfig returns the cfg for the folder with the expressions.
+func (a *answers) evaluatedConfig(q question) tlccfg.Config {
+	return tlccfg.Parse(q.configText()).WithModelValues(a.modelValues)
+}
+
+// define returns the module with the expressions. An error names the first bad one.
+func (d definer) define(ctx context.Context, all []expression) (extension, error) {
+	unchanged := extension{folder: d.folder}
 	defined, tree, err := d.parse(ctx, all)
 	if failure, ok := errors.AsType[*tlc.RunError](err); ok && failure.BadInput {
-		return d.folder, d.blame(ctx, all, err)
+		return unchanged, d.blame(ctx, all, err)
 	} else if err != nil {
-		return d.folder, err
+		return unchanged, err
 	}
 	symbols := tree.Symbols(d.module)
 	for _, e := range all {
 		if entry := tree.Entry(symbols[e.name]); e.flag == flagEval &&
 			(entry.IsAction() || entry.IsTemporal()) {
-			return d.folder, fmt.Errorf("%s: it has a prime or a temporal operator, expected an "+
+			return unchanged, fmt.Errorf("%s: it has a prime or a temporal operator, expected an "+
 				"expression of one state", e.source())
 		}
 	}
@@ -127,15 +148,14 @@ var standardOperators = map[string][]string{
 	"TLC":        strings.Fields(":> @@ ToString"),
 }
 
-var unknownOperator = regexp.MustCompile("(?:operator|symbol):? [`'](.+?)'")
-
-// parse returns the folder with some expressions, and its syntax tree. It adds each standard module
-// that one of them lacks.
-func (d definer) parse(ctx context.Context, all []expression) (specdir.Folder, *sany.Tree, error) {
+// parse returns the module with some expressions, and its syntax tree. It adds each standard module
+// and each model value that one of them lacks.
+func (d definer) parse(ctx context.Context, all []expression) (extension, *sany.Tree, error) {
+	var x extension
 	for added := []string{}; ; {
 		f := d.folder
-		for _, module := range added {
-			f = f.WithStatement(d.module, "LOCAL INSTANCE "+module, all[0].flag)
+		for _, statement := range added {
+			f = f.WithStatement(d.module, statement, all[0].flag)
 		}
 		for _, e := range all { // Each begins a line, which keeps the layout of a list of conjuncts.
 			f = f.WithStatement(d.module, e.name+" == (\n"+e.text+"\n)", e.flag)
@@ -143,23 +163,27 @@ func (d definer) parse(ctx context.Context, all []expression) (specdir.Folder, *
 		job := tlc.Job{Files: f.Modules, Module: d.module, ClassPath: f.ClassPath, Dir: f.Dir}
 		text, err := d.tools.Export(ctx, job)
 		if err == nil {
+			x.folder = f
 			tree, err := sany.Read(text)
-			return f, tree, err
+			return x, tree, err
 		}
-		module := moduleFor(err)
-		if module == "" || len(all) == 0 || slices.Contains(added, module) {
-			return f, nil, err
+		name := tlc.UnknownName(err)
+		statement := instanceFor(name)
+		if slices.Contains(d.modelValues, name) {
+			statement, x.modelValues = "CONSTANT "+name, append(x.modelValues, name)
 		}
-		added = append(added, module)
+		if statement == "" || len(all) == 0 || slices.Contains(added, statement) {
+			return x, nil, err
+		}
+		added = append(added, statement)
 	}
 }
 
-// moduleFor returns the standard module with the operator that an error misses, or "".
-func moduleFor(err error) string {
-	match := unknownOperator.FindStringSubmatch(err.Error())
+// instanceFor returns the statement that imports a standard operator, or "" for any other name.
+func instanceFor(name string) string {
 	for module, operators := range standardOperators { // An operator is in one module only.
-		if match != nil && slices.Contains(operators, match[1]) {
-			return module
+		if slices.Contains(operators, name) {
+			return "LOCAL INSTANCE " + module
 		}
 	}
 	return ""

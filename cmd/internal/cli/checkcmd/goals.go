@@ -28,7 +28,7 @@ func (q *question) goals() []check.Goal {
 func (a *answers) reach(ctx context.Context, q question, o check.Options) error {
 	a.log("note: --reach checks no invariant, property or deadlock; it ignores SYMMETRY and VIEW, " +
 		"and keeps constraints")
-	o.Config = check.OnlyGoals(tlccfg.Parse(q.configText())).String()
+	o.Config = check.OnlyGoals(a.evaluatedConfig(q)).String()
 	o.Goals, o.SeeksGoals, o.Workers = a.f.own.goals(), true, cmp.Or(a.f.own.workers, 1)
 	o.OnGoal = func(goal check.Goal) {
 		if time.Since(a.report.Begin) > longSearch {
@@ -94,4 +94,17 @@ func (a *answers) unjudgedGoals(q question, results []check.GoalResult) (l accou
 		}
 	}
 	return l
+}
+
+// accountForTermination enters PlusCal's option -termination, if the cfg lacks the property that
+// the translator would add to it.
+func (a *answers) accountForTermination(l *account.Ledger, q question) {
+	module := a.dir.MustTerminate(q.cfg.Module)
+	properties := tlccfg.Parse(q.text).Names(tlccfg.Property)
+	if module == "" || q.expected != "" || len(a.f.own.reach) > 0 ||
+		slices.Contains(properties, "Termination") {
+		return
+	}
+	l.Enter("PlusCal option", "-termination", module+".tla").
+		Leave("the cfg lacks its property; add PROPERTY Termination, or remove the option")
 }

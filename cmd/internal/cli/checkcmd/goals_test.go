@@ -149,3 +149,31 @@ func TestPlusCalIsTranslatedInACopyAndKeepsItsLines(t *testing.T) {
 		assert.Contains(t, text, want)
 	}
 }
+
+func TestAnAlgorithmIsTranslatedOnlyIfItIsMeant(t *testing.T) {
+	t.Parallel()
+	passed, failed := cli.StatusPassed, cli.StatusFailed
+	expectReports(t, map[string]report{
+		"sketch":                     {passed, "2 states", ""},
+		"extended":                   {failed, "Counted is violated", ""},
+		"sketch-beside --cfg Both":   {failed, "Counted is violated", ""},
+		"sketch-beside --cfg Named":  {failed, "Low is violated", ""},
+		"sketch-beside --cfg Twin":   {failed, "Low is violated", ""},
+		"sketch-beside --cfg Own":    {failed, "Low is violated", ""},
+		"sketch-beside --cfg Bare":   {passed, "4 states", ""},
+		"sketch-beside --cfg Silent": {passed, "1 state", ""},
+		"two-algorithms":             {cli.StatusUsage, "P.tla:4: found a second PlusCal algorithm", ""},
+		"spin --cfg Spin":            {cli.StatusUndecided, "add PROPERTY Termination", ""},
+		"spin --cfg Spin_ends":       {failed, "Termination is violated", "add PROPERTY"},
+	})
+}
+
+func TestAnExpressionMayNameAModelValue(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"vote --reach leader=n1 --eval voted[n2]": {cli.StatusPassed, "(voted[n2]) = n1", ""},
+		"vote --reach leader=n4":                  {cli.StatusUsage, "Unknown operator: `n4'", ""},
+
+		"vote --simulate --walks 1 --eval voted[n3]": {cli.StatusUndecided, "(voted[n3]) = None", ""},
+	})
+}

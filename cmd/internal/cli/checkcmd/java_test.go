@@ -93,6 +93,7 @@ func TestASharedJVMExplainsWhatFreshOnesDo(t *testing.T) {
 	t.Setenv("JDK_JAVA_OPTIONS", "-DTLA-Library="+library)
 	_, text = checkSpec(t, "needs-library")
 	assert.Contains(t, text, "TLC found no violation", "the archive must not hide a library")
+	assert.Contains(t, text, "name the folder of that module with --library")
 }
 
 func TestTheUserMayChooseTheGarbageCollector(t *testing.T) {

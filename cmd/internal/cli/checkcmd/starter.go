@@ -48,7 +48,7 @@ func (f folder) starterCfg(ctx context.Context, module string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	f.Folder, err = pluscal.Translate(ctx, tools, f.Folder, module)
+	f.Folder, err = pluscal.Translate(ctx, tools, f.Folder, module, []string{"Next"})
 	if err != nil {
 		return "", err
 	}

@@ -54,6 +54,27 @@ func TestASlipThatDisablesAnActionIsUndecided(t *testing.T) {
 	assert.Equal(t, cli.StatusPassed, status, text)
 }
 
+func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
+	t.Parallel()
+	const inline = "floor is assigned at Inline.tla:7, and is UNCHANGED at Inline.tla:7"
+	for line, want := range map[string]report{
+		"recorded --cfg Recorded": {
+			cli.StatusPassed, "at Recorded.tla:5, and is UNCHANGED at Lamp.tla:7", "remove",
+		},
+		"bounded":                            {cli.StatusPassed, "at Epochs.tla:7", "remove"},
+		"recorded --cfg Inline":              {cli.StatusUndecided, inline + "; remove", "not known"},
+		"recorded --cfg Inline --set From=3": {cli.StatusPassed, inline, "remove"},
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			status, text := checkSpec(t, line)
+			assert.Equal(t, want.status, status, text)
+			assert.Contains(t, text, want.has)
+			assert.NotContains(t, text, want.lacks)
+		})
+	}
+}
+
 func TestMutantsSayWhatAPassIsWorth(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{

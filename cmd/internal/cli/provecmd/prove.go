@@ -249,7 +249,8 @@ func (q *request) run(
 	copies := specdir.Folder{Modules: files}
 	if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
 		for i := 0; q.folder != "" && i < len(modules); i++ {
-			if copies, err = pluscal.Translate(ctx, tools, copies, modules[i]+prove.Suffix); err != nil {
+			copies, err = pluscal.Translate(ctx, tools, copies, modules[i]+prove.Suffix, nil)
+			if err != nil {
 				return err
 			}
 		}

@@ -117,7 +117,7 @@ func (s Source) module(folder specdir.Folder, cfgPath string, c tlccfg.Config) (
 // Translate gives each PlusCal algorithm without a translation one, in memory. It must precede
 // [ReadOutline] and [Start].
 func (s *Spec) Translate(ctx context.Context, tools *tlc.Tools) (err error) {
-	s.Folder, err = pluscal.Translate(ctx, tools, s.Folder, s.Module)
+	s.Folder, err = pluscal.Translate(ctx, tools, s.Folder, s.Module, s.Config.Definitions())
 	return err
 }
 

@@ -1,0 +1,4 @@
+---- MODULE Bare ----
+EXTENDS Count
+Low == TRUE
+====

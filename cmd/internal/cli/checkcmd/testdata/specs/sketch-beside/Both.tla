@@ -1,0 +1,3 @@
+---- MODULE Both ----
+EXTENDS Gcd, Till
+====

@@ -13,10 +13,16 @@
 //		}, spectest.Options{})
 //	}
 //
-// Run calls the code for steps of the specification, and also for inputs that a guard forbids.
-// After each call it compares the state, the messages that were sent, and whether the code has
-// refused. A failure is shrunk to few inputs, printed and saved. Run needs a JDK, and fails without
-// one. docs/reference/spectest.md has the rules and the limits.
+// Run picks each input in the state that the code has reached: first those nearest to the initial
+// state, then random walks. It also sends the inputs that a guard forbids. After each call it
+// compares the state, the messages that were sent, and whether the code has refused. A failure is
+// shrunk to few inputs, printed and saved. Run needs a JDK, and fails without one.
+//
+// The code chooses whatever its function is not told. If an action has \E n \in S, and its function
+// takes no struct with a field N, then each n that the action allows is right.
+//
+// [Options.Internal] lets one call be several steps, and [Options.Bubble] is for code with timers
+// or goroutines. docs/reference/spectest.md has the rules and the limits.
 //
 // # Values
 //
@@ -27,7 +33,7 @@
 //	number, boolean         an integer, bool
 //	string, model value     string
 //	sequence                a slice or an array
-//	set                     a slice, map[T]bool or map[T]struct{}
+//	set                     a slice without repetitions, map[T]bool or map[T]struct{}
 //	function                a map, whose keys may be arrays or structs; a slice for 1..n or 0..n-1
 //	record                  a struct or a map
 //

@@ -51,11 +51,14 @@ func encode(v reflect.Value, depth int) (any, error) {
 		return []any{}, nil
 	case marshalsItself(v.Type()):
 		return encodeAsJSON(v)
-	case marshalsItself(reflect.PointerTo(v.Type())):
+	case codingOf(v.Type()).pointerMarshals:
 		pointer := reflect.New(v.Type())
 		pointer.Elem().Set(v)
 		return encodeAsJSON(pointer)
-	case kind == reflect.Pointer, kind == reflect.Interface:
+	case kind == reflect.Pointer:
+		value, err := encode(v.Elem(), depth+1)
+		return notEmpty(value), err
+	case kind == reflect.Interface:
 		return encode(v.Elem(), depth+1)
 	case kind == reflect.Slice, kind == reflect.Array:
 		return encodeItems(v, depth)
@@ -69,6 +72,26 @@ func encode(v reflect.Value, depth int) (any, error) {
 		return v.String(), nil
 	}
 	return encodeAsJSON(v)
+}
+
+// notEmpty keeps a zero struct from fitting <<>>, for which a pointer to it would be nil. The
+// record must then have one of the struct's fields.
+func notEmpty(value any) any {
+	record, _ := value.(steplog.Struct)
+	isRequired := func(f steplog.Field) bool { return !f.IsOptional }
+	if slices.ContainsFunc(record, isRequired) {
+		return value
+	}
+	for i := range record {
+		variant := slices.Clone(record)
+		variant[i].IsOptional = false
+		if i == 0 {
+			value = variant
+		} else {
+			value = steplog.Either{First: value, Second: variant}
+		}
+	}
+	return value
 }
 
 func encodeAsJSON(v reflect.Value) (any, error) {

@@ -46,18 +46,41 @@ func isSameName(a, b string) bool {
 	return strings.EqualFold(strings.ReplaceAll(a, "_", ""), strings.ReplaceAll(b, "_", ""))
 }
 
-func marshalsItself(t reflect.Type) bool {
-	return t.Implements(reflect.TypeFor[json.Marshaler]()) ||
-		t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+// coding says which interfaces for marshalling a type has.
+type coding struct {
+	// marshals is about the type itself, and the others are about a pointer to it.
+	marshals, pointerMarshals, unmarshals bool
 }
 
-func unmarshalsItself(t reflect.Type) bool {
-	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) ||
-		reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+// knownCodings has the results of codingOf by type, because it is asked for each part of each
+// state.
+var knownCodings sync.Map
+
+func codingOf(t reflect.Type) coding {
+	stored, _ := knownCodings.Load(t)
+	if known, ok := stored.(coding); ok {
+		return known
+	}
+	marshals := func(t reflect.Type) bool {
+		return t.Implements(reflect.TypeFor[json.Marshaler]()) ||
+			t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	}
+	pointer := reflect.PointerTo(t)
+	c := coding{
+		marshals: marshals(t), pointerMarshals: marshals(pointer),
+		unmarshals: pointer.Implements(reflect.TypeFor[json.Unmarshaler]()) ||
+			pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()),
+	}
+	knownCodings.Store(t, c)
+	return c
 }
+
+func marshalsItself(t reflect.Type) bool { return codingOf(t).marshals }
+
+func unmarshalsItself(t reflect.Type) bool { return codingOf(t).unmarshals }
 
 func hasOwnEncoding(t reflect.Type) bool {
-	return marshalsItself(reflect.PointerTo(t)) || unmarshalsItself(t)
+	return codingOf(t).pointerMarshals || unmarshalsItself(t)
 }
 
 // isSet reports whether a map may stand for the set of its keys.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/viewstamp/viewstamp/internal/steplog"
@@ -22,21 +23,28 @@ var (
 	// unportable matches what the name of a test may have, and that of a folder should not.
 	unportable = regexp.MustCompile(`[^\w/-]`)
 	// savedName matches the name that add gives to a file, and captures its module.
-	savedName = regexp.MustCompile(`^(\w+)-[0-9a-f]{8}\.jsonl$`)
+	savedName = regexp.MustCompile(`^(\w+)-(?:[0-9a-f]{8}|random)\.jsonl$`)
 )
 
 func savedFailures(test, module string) saved {
 	return saved{filepath.Join("testdata", "spectest", unportable.ReplaceAllString(test, "_")), module}
 }
 
-// add writes a failure, and returns its path.
+// add writes a failure, and returns a line that says so. Code that draws random values fails in
+// another way each time, so only its first failure is written.
 func (s saved) add(failure *behave.Failure) (string, error) {
 	text := failure.Behaviour()
 	path := filepath.Join(s.dir, fmt.Sprintf("%s-%.4x.jsonl", s.module, sha256.Sum256(text)))
+	if failure.IsRandom {
+		path = filepath.Join(s.dir, s.module+"-random.jsonl")
+		if slices.Contains(s.paths(), path) {
+			return "not saved, because " + path + " has such a failure already", nil
+		}
+	}
 	if err := os.MkdirAll(s.dir, 0o755); err != nil {
 		return "", err
 	}
-	return path, os.WriteFile(path, text, 0o644)
+	return "saved as " + path + ", which each later run replays first", os.WriteFile(path, text, 0o644)
 }
 
 // paths lists the files. It leaves out those that the same test has saved for another module.

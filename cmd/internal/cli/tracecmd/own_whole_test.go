@@ -97,7 +97,7 @@ func TestAProgramMustObeyItsInputs(t *testing.T) {
 		"obeys":    {write, writes(`{"value":2,"error":null}`), verdict{cli.StatusPassed, "1 of 1"}},
 		"disobeys": {write, writes(`{"value":1}`), verdict{cli.StatusFailed, "another choice"}},
 		"may choose": {
-			write + " --assume v", writes(`{"value":1}`), verdict{cli.StatusPassed, "made its own"},
+			write + " --assume v", writes(`{"value":1}`), verdict{cli.StatusPassed, "to the program"},
 		},
 		"error": {
 			write, writes(`{"value":2,"error":"full"}`), verdict{cli.StatusFailed, `"error":"full"`},

@@ -1,12 +1,13 @@
 // Package behave tests a user's program against behaviours of the user's TLA+ specification.
 //
-// [Generate] finds behaviours that together cover the specification. A [Replayer] sends their steps
-// to a program, compares the state that the program reports and its outputs, and shrinks a
-// failure. The command trace replay and the package spectest both use it.
+// One loop (generate.go) picks each input in the state that its follower has reached. In
+// [Replayer.Drive], which the package spectest calls, the follower is the program. In [Generate] it
+// is a file, which always obeys, and [Replayer.Replay] later sends that file to a program. A
+// [Replayer] compares the state that the program reports and its outputs, and shrinks a failure.
 //
-// A behaviour has only steps that the specification allows, so it never shows that a program lacks
-// a check. Behaviours therefore also offer inputs that a guard forbids (see forbidden.go), and the
-// program must leave its state as it is.
+// The steps that the specification allows never show that a program lacks a check. The loop
+// therefore also offers inputs that a guard forbids (see forbidden.go), and the program must leave
+// its state as it is.
 //
 // # Why a failure is right
 //
@@ -17,4 +18,5 @@
 //
 // An input counts as forbidden only if it is forbidden in all kept states. If the specification
 // says nothing about an input in one of them, the input is not sent, and the report counts it.
+// A forbidden input may also fit the step of another action; run.go says how that stays right.
 package behave

@@ -42,7 +42,7 @@ func (r *Replayer) keepOutputs(
 	if slices.Contains(r.Environment, input.Action) {
 		return moves, "", nil
 	}
-	if r.MustRefuse != nil && r.MustRefuse(input.Action) {
+	if r.mustRefuse(input.Action) {
 		switch {
 		case o.complaint == "":
 			moves = lists.Filter(moves, func(m move) bool { return m.kind != refused })
@@ -64,9 +64,7 @@ func (r *Replayer) keepOutputs(
 			kept = append(kept, m)
 			continue
 		}
-		fits, gains, err := r.Spec.CompareSent(stepper.Sending{
-			Variable: r.Network, Initial: m.initial, From: m.from, To: m.to, Messages: o.sent,
-		})
+		fits, gains, err := r.Spec.CompareSent(r.sending(m, o))
 		if err != nil {
 			return nil, "", err
 		} else if fits {
@@ -81,6 +79,12 @@ func (r *Replayer) keepOutputs(
 	return nil, r.aboutSent(o.sent, lists.Unique(expected)), nil
 }
 
+func (r *Replayer) sending(m move, o outputs) stepper.Sending {
+	return stepper.Sending{
+		Variable: r.Network, Initial: m.initial, From: m.from, To: m.to, Messages: o.sent,
+	}
+}
+
 func isEmpty(sent any) bool {
 	list, isList := sent.([]any)
 	links, isObject := sent.(map[string]any)
@@ -89,17 +93,18 @@ func isEmpty(sent any) bool {
 
 func (r *Replayer) aboutGains(gains []stepper.Gain) string {
 	return cmp.Or(lists.Join(gains, " and ", func(g stepper.Gain) string {
-		return steplog.Brief(g.Messages) + " to " + g.Link
+		return steplog.Text(g.Messages) + " to " + g.Link
 	}), "nothing to "+r.Network)
 }
 
 // alternativesMax is the number of outcomes of an action that a failure lists.
 const alternativesMax = 3
 
+// aboutSent cuts no message, because the difference may be in its last field.
 func (r *Replayer) aboutSent(sent any, expected []string) string {
 	found := "nothing"
 	if !isEmpty(sent) {
-		found = steplog.Brief(sent)
+		found = steplog.Text(sent)
 	}
 	expected = expected[:min(len(expected), alternativesMax)]
 	text := fmt.Sprintf("the program sent %s, but the spec adds %s", found,

@@ -2,6 +2,7 @@ package behave
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -17,7 +18,13 @@ type Program interface {
 	// Apply sends an input and returns the fields of the answer. The input Init begins a new run.
 	// A *[CrashError] is a failure of the system. Any other error ends the test.
 	Apply(input *steplog.Event) (map[string]any, error)
+	// End follows the last input of a run that has not failed. Its errors are those of Apply.
+	End() error
 }
+
+// ErrMisfit says that a program was not called, because its types cannot hold an argument. That is
+// how an unsigned parameter refuses the forbidden input -1.
+var ErrMisfit = errors.New("does not fit the type")
 
 // CrashError reports that a program has exited or stopped answering.
 type CrashError struct {
@@ -80,6 +87,9 @@ func (c *Command) Apply(input *steplog.Event) (_ map[string]any, err error) {
 	}
 	return fields, multierr.Combine(child.Surplus(line[size:]), child.Surplus(c.process.Unread()))
 }
+
+// End implements [Program]. The next Init is the only sign of it that a command gets.
+func (c *Command) End() error { return nil }
 
 // inputLine returns what the program reads. Only Init has the state, and "args" is always there.
 func inputLine(e *steplog.Event) string {

@@ -15,6 +15,7 @@
 // invariants and properties. Every formula on the way is evaluated, so each answer is a step of
 // Next. Unbounded.java and Start.java take values from the line where TLC cannot list them.
 // Network.java compares the messages that a program has sent with those that a step adds.
+// Guards.java decides which false guards forbid an input; see offers.go.
 //
 // For a run whose states are known, Derivation.java finds how Next allows each step, Naming.java
 // names it, Repetition.java tries it in a changed state, and Refutation.java finds the false part

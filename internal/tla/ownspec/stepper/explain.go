@@ -95,6 +95,24 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 	return explanation
 }
 
+// InFull returns the two values of an obstacle if [Stepper.Explain] cuts one, and else no line.
+func (o Obstacle) InFull(state map[string]any, who string) []string {
+	if o.Stage != StageField || len(o.Causes) == 0 {
+		return nil
+	}
+	_, logged := follow(state, o.Causes[0].Path)
+	logged, _ = steplog.Unmarked(logged)
+	offered := o.Causes[0].Offered
+	isCut := func(value any) bool { return strings.HasSuffix(steplog.Brief(value), "...") }
+	if !isCut(logged) && !isCut(offered) {
+		return nil
+	}
+	return []string{
+		"in full, " + who + " has " + steplog.Text(logged),
+		"in full, the spec has " + steplog.Text(offered),
+	}
+}
+
 // offerToCollect names each constant set that lacks a value which a line gives as its member.
 func (s *Stepper) offerToCollect(e *steplog.Event) (offers []string) {
 	for _, k := range s.Config.Constants() {

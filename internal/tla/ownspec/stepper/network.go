@@ -26,14 +26,25 @@ type Gain struct {
 	Messages []any
 }
 
-// CompareSent reports whether a claim is true, and returns what the step does add.
-func (s *Stepper) CompareSent(claim Sending) (fits bool, gains []Gain, err error) {
-	var answer struct {
-		Fits  bool
-		Gains []Gain
-	}
+// comparison is the evaluator's answer to a [Sending].
+type comparison struct {
+	Fits  bool
+	Gains []Gain
+}
+
+func (claim Sending) request() []byte {
 	whole := map[string]any{steplog.WholeKey: claim.Messages}
 	call := steplog.Call{Action: claim.Variable, Args: []any{claim.Initial, claim.To, whole}}
-	err = s.askOnce(request("sent", claim.From, Query{Call: call}), &answer)
+	return request("sent", claim.From, Query{Call: call})
+}
+
+// CompareSent reports whether a claim is true, and returns what the step does add.
+func (s *Stepper) CompareSent(claim Sending) (fits bool, gains []Gain, err error) {
+	answer, err := askOnce[comparison](s, claim.request())
 	return answer.Fits, answer.Gains, err
+}
+
+// AnnounceSent says that [Stepper.CompareSent] will soon be called with a claim.
+func (s *Stepper) AnnounceSent(claim Sending) {
+	s.announce(questionOf[comparison](claim.request()))
 }

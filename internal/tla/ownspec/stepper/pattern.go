@@ -28,6 +28,11 @@ import (
 //	h2    some members of a set
 //	m4    some entries of a function; keys and values follow in turn
 //	w4    all entries of a function, likewise
+//	d     a value follows, in which no array repeats a member of a set
+
+// Distinct is a value of [Query.State] in which an array fits a set only if it has each member
+// once.
+type Distinct struct{ Value any }
 
 // mapKind is the kind of an object that is not empty.
 type mapKind byte
@@ -60,6 +65,8 @@ func (k mapKind) appendPattern(words []byte, value any) []byte {
 		if n, err := value.Float64(); err == nil && n == math.Trunc(n) && math.Abs(n) <= 1<<31 {
 			return appendWord(words, 'l', strconv.FormatInt(int64(n), 10))
 		}
+	case Distinct:
+		return k.appendPattern(appendWord(words, 'd', ""), value.Value)
 	case term.ValueOrText:
 		return k.appendList(words, 'o', []any{value.Value, value.Text})
 	case steplog.Either:

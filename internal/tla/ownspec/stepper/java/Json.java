@@ -14,7 +14,7 @@ final class Json {
   private Json() {}
 
   static String string(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
+    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
     for (char c : text.toCharArray()) {
       if (c == '"' || c == '\\') {
         quoted.append('\\').append(c);
@@ -31,13 +31,13 @@ final class Json {
     return "[" + String.join(",", elements) + "]";
   }
 
-  /** Takes names in turn with values, which are numbers, booleans or JSON text. */
+  /** Takes plain names in turn with values, which are numbers, booleans or JSON text. */
   static String object(Object... parts) {
-    List<String> fields = new ArrayList<>();
+    StringBuilder text = new StringBuilder("{");
     for (int i = 0; i < parts.length; i += 2) {
-      fields.add(string((String) parts[i]) + ":" + parts[i + 1]);
+      text.append(i == 0 ? "\"" : ",\"").append(parts[i]).append("\":").append(parts[i + 1]);
     }
-    return "{" + String.join(",", fields) + "}";
+    return text.append('}').toString();
   }
 
   /** Returns where a node stands in the text of its module. */

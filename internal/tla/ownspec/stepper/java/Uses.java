@@ -14,6 +14,9 @@ final class Uses {
   /** The variables that the formulas may read. */
   final Set<UniqueString> variables = new HashSet<>();
 
+  /** The declarations of those variables. */
+  final Set<SymbolNode> declarations = new LinkedHashSet<>();
+
   /** The string literals, and the values of the constants. */
   final List<Value> values = new ArrayList<>();
 
@@ -67,6 +70,7 @@ final class Uses {
   private void addSymbol(SymbolNode symbol) {
     if (symbol.getKind() == VariableDeclKind) {
       variables.add(symbol.getName());
+      declarations.add(symbol);
     }
     Object meaning = tool.lookup(symbol, Context.Empty, false); // The cfg may replace it.
     if (symbol.getKind() != UserDefinedOpKind) {

@@ -1,0 +1,234 @@
+package behave
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Even walks all look alike: each has a little of everything, and an action such as a crash undoes
+// what the others have built. So each walk draws its own subset of the actions and of the values of
+// their arguments, as in swarm testing. It uses the rest only where it has no other choice.
+//
+// A walk picks an action first, and then the parts of its arguments one by one. An action, or a
+// kind of record, with many values therefore does not crowd out the others.
+
+// style is how a walk draws its preferences. The walks take the styles in turn.
+type style int
+
+const (
+	// whole uses all actions and all values.
+	whole style = iota
+	// subset leaves some out.
+	subset
+	// focused also repeats one value in each place of the arguments. The values take turns at that.
+	focused
+	styles
+)
+
+const (
+	// actionsKept and valuesKept are the shares of a subset. A step needs one action but may need
+	// several, and most runs need most actions.
+	actionsKept, valuesKept = 0.75, 0.5
+	// leftOut is the weight of what a subset lacks. The other weights are at least 1.
+	leftOut = 1e-9
+	// weightBits makes the weights of the actions differ up to sixteenfold.
+	weightBits = 5
+	// focus is the chance that a focused walk takes its favourite value where it can.
+	focus = 0.6
+	// stutterPenalty makes a walk take a step that changes nothing so many times less often.
+	stutterPenalty = 8
+)
+
+// place is a part of an action's arguments, such as the field kind of the first one.
+type place struct {
+	action, path string
+	// isName says that the part is a string. Those tell kinds apart, so they are picked first.
+	isName bool
+}
+
+// argument is the value in a place, as JSON. It is "" for an input without that place.
+type argument struct {
+	place
+	value string
+}
+
+// walk takes random steps.
+type walk struct {
+	*generator
+	style style
+	steps int
+	// actions and values have the weights. A value gets its weight when the walk first meets it.
+	actions    map[string]float64
+	values     map[argument]float64
+	favourites map[place]string
+}
+
+// newWalk returns the walk of a number, which takes so many steps.
+func (g *generator) newWalk(number, steps int) *walk {
+	w := &walk{
+		generator: g, style: style(number) % styles, steps: steps, actions: map[string]float64{},
+		values: map[argument]float64{}, favourites: map[place]string{},
+	}
+	for _, action := range g.inputs {
+		w.actions[action] = w.draw(actionsKept) * float64(int(1)<<g.random.IntN(weightBits))
+		if g.isPursuing { // The actions that are seldom enabled are the ones that lead further.
+			w.actions[action] /= math.Pow(float64(1+len(g.byAction[action])), rarityPower)
+		}
+	}
+	return w
+}
+
+// draw returns the weight of something that a subset has with some chance.
+func (w *walk) draw(chance float64) float64 {
+	if w.style == whole || w.random.Float64() < chance {
+		return 1
+	}
+	return leftOut
+}
+
+// next is the walk's [guide].
+func (w *walk) next(state stepper.State, length int) (*edge, error) {
+	if length >= w.steps {
+		return nil, nil
+	}
+	edges, err := w.from(state)
+	if err != nil || len(edges) == 0 {
+		return nil, err
+	} else if state == stepper.NoState {
+		return edges[w.random.IntN(len(edges))], nil
+	}
+	changing := map[string]bool{}
+	for _, e := range edges {
+		changing[e.Action] = changing[e.Action] || e.to != e.from
+	}
+	actions := lists.Unique(lists.Map(edges, func(e *edge) string { return e.Action }))
+	if !w.isLive && !slices.ContainsFunc(actions, func(a string) bool { return changing[a] }) {
+		w.steps = 0 // A file would only repeat its last state.
+	}
+	action := weighted(w, actions, func(action string) float64 {
+		return w.actions[action] * penalty(changing[action])
+	})
+	return w.pickArguments(lists.Filter(edges, func(e *edge) bool { return e.Action == action })), nil
+}
+
+func penalty(isChanging bool) float64 {
+	if isChanging {
+		return 1
+	}
+	return 1.0 / stutterPenalty
+}
+
+// weighted picks an item. Each draws a waiting time at its own rate, and the earliest one wins.
+func weighted[T any](w *walk, items []T, weight func(T) float64) (picked T) {
+	earliest := math.Inf(1)
+	for _, item := range items {
+		if wait := w.random.ExpFloat64() / weight(item); wait < earliest {
+			picked, earliest = item, wait
+		}
+	}
+	return picked
+}
+
+// pickArguments picks one of the edges of an action.
+func (w *walk) pickArguments(edges []*edge) *edge {
+	var places []place
+	for _, e := range edges {
+		places = append(places, lists.Map(e.parts(), func(a argument) place { return a.place })...)
+	}
+	places = lists.Unique(places)
+	names := lists.Filter(places, func(p place) bool { return p.isName })
+	others := lists.Filter(places, func(p place) bool { return !p.isName })
+	for _, at := range append(names, others...) {
+		picked := w.pickValue(at, edges)
+		edges = lists.Filter(edges, func(e *edge) bool { return e.argumentAt(at) == picked })
+	}
+	return weighted(w, edges, func(e *edge) float64 { return penalty(e.to != e.from) })
+}
+
+// pickValue picks one of the values that some edges have in a place.
+func (w *walk) pickValue(at place, edges []*edge) argument {
+	var values []argument
+	changing := map[argument]bool{}
+	for _, e := range edges {
+		value := e.argumentAt(at)
+		if _, isKnown := changing[value]; !isKnown {
+			values = append(values, value)
+		}
+		changing[value] = changing[value] || e.to != e.from
+	}
+	if len(values) == 1 {
+		return values[0]
+	}
+	if w.style == focused && w.random.Float64() < focus {
+		if favourite := w.favourite(at, values); changing[favourite] {
+			return favourite
+		}
+	}
+	return weighted(w, values, func(value argument) float64 {
+		if w.values[value] == 0 {
+			w.values[value] = w.draw(valuesKept)
+		}
+		return w.values[value] * penalty(changing[value])
+	})
+}
+
+// favourite returns the walk's favourite in a place. That is the one of its first values there
+// which the fewest walks have favoured.
+func (w *walk) favourite(at place, values []argument) argument {
+	if _, isKnown := w.favourites[at]; !isKnown {
+		values = slices.Clone(values)
+		w.random.Shuffle(len(values), func(i, j int) { values[i], values[j] = values[j], values[i] })
+		least := slices.MinFunc(values, func(a, b argument) int {
+			return cmp.Compare(w.favoured[a], w.favoured[b])
+		})
+		w.favoured[least]++
+		w.favourites[at], w.values[least] = least.value, 1
+	}
+	return argument{at, w.favourites[at]}
+}
+
+// parts returns the scalars in the values of an input.
+func (e *edge) parts() []argument {
+	if e.arguments == nil {
+		e.arguments = []argument{}
+		for i, value := range e.Args {
+			e.addParts(strconv.Itoa(i), value)
+		}
+		for _, name := range slices.Sorted(maps.Keys(e.With)) {
+			e.addParts(name, e.With[name])
+		}
+	}
+	return e.arguments
+}
+
+func (e *edge) addParts(path string, value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			e.addParts(path+"."+key, value[key])
+		}
+	case []any:
+		for i, item := range value {
+			e.addParts(path+"."+strconv.Itoa(i), item)
+		}
+	case string:
+		e.arguments = append(e.arguments, argument{place{e.Action, path, true}, strconv.Quote(value)})
+	default:
+		e.arguments = append(e.arguments, argument{place{e.Action, path, false}, steplog.Text(value)})
+	}
+}
+
+func (e *edge) argumentAt(at place) argument {
+	parts := e.parts()
+	if i := slices.IndexFunc(parts, func(a argument) bool { return a.place == at }); i >= 0 {
+		return parts[i]
+	}
+	return argument{place: at}
+}

@@ -32,6 +32,9 @@
 // suffix of a log. The omitted ops may appear hollow (without a body) until the replica has fetched
 // their headers.
 //
+// These rules are frozen. They serve stored traces and those of other implementations, and do not
+// follow new steps of Core, because the simulators and the nodes write version 3.
+//
 // # Open fields and lossy disks
 //
 // A field that the header or an event lists as open (not recorded) is left out of the comparison.

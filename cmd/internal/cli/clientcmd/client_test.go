@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -14,12 +13,11 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clientcmd"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/cmd/internal/cli/lincmd"
 	"github.com/viewstamp/viewstamp/impl/client/clienttest"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
-var program = clitest.With(clientcmd.Command, lincmd.Command)
+var program = clitest.With(clientcmd.Command)
 
 // asked runs "viewstamp client" against a cluster in memory.
 type asked struct {
@@ -200,12 +198,6 @@ func TestClientSaysWhatIsUnknown(t *testing.T) {
 	a.cluster.Inject(clienttest.Fault{Code: protocol.CodeSend, Lose: true})
 	assert.Contains(t, a.ok("send shop orders --repeat", clitest.Write(t, "lines", "b\n")),
 		"1 messages")
-
-	path := filepath.Join(t.TempDir(), "history.jsonl")
-	a.ok("poll shop orders --from 0 --history", path)
-	status, stdout, _ := program.Do(t, "lin", "check", "--model", "partition", path)
-	assert.Equal(t, cli.StatusFailed, status, "it sees records of others, which nobody appended")
-	assert.Contains(t, stdout, "poll")
 }
 
 // A tail that follows goes on when the primary moves.
@@ -235,12 +227,4 @@ func TestTailFollowsThePrimary(t *testing.T) {
 	assert.Equal(t, cli.StatusPassed, <-done)
 	assert.Equal(t, "0/0  x\n0/1  xx\n0/2  xxx\n", stdout.String())
 	assert.Empty(t, stderr.String())
-}
-
-func TestAClientWritesItsHistoryToStdout(t *testing.T) {
-	t.Parallel()
-	status, stdout, stderr := newAsked(t).do("ping --history -")
-	require.Equal(t, cli.StatusPassed, status, stderr)
-	require.True(t, strings.HasPrefix(stdout, `{"format":"viewstamp.history"`), stdout)
-	require.NotEmpty(t, stderr, "the answer")
 }

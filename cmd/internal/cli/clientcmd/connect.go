@@ -18,7 +18,7 @@ func Connected(env *cli.Env, command *cobra.Command,
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	f.add(all)
 	all.VisitAll(func(flag *pflag.Flag) {
-		if flag.Name != "history" && flag.Name != "json" {
+		if flag.Name != "json" {
 			command.Flags().AddFlag(flag)
 		}
 	})

@@ -1,13 +1,11 @@
 package clientcmd_test
 
 import (
-	"os"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
@@ -55,19 +53,6 @@ func TestABinaryMessageIsPrintedAsItsBytes(t *testing.T) {
 	for _, command := range []string{"poll shop jobs", "tail shop jobs"} {
 		assert.Equal(t, "0/0  caf\xe9\n", a.ok(command+" --raw"))
 		assert.Equal(t, `0/0  caf\xe9`+"\n", a.ok(command))
-	}
-}
-
-func TestAHistoryIsClosedToOtherUsers(t *testing.T) {
-	t.Parallel()
-	a := newAsked(t).withTopic("jobs")
-	existing := clitest.Write(t, "history.jsonl", "")
-	require.NoError(t, os.Chmod(existing, 0o644))
-	for _, file := range []string{existing, existing + ".zst"} {
-		a.ok("send shop jobs --history", file, clitest.Write(t, "lines", "a\n"))
-		info, err := os.Stat(file)
-		require.NoError(t, err)
-		assert.Equal(t, os.FileMode(0o600), info.Mode(), file)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -21,32 +20,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	lin "github.com/viewstamp/viewstamp/linearizability"
 )
-
-// writeHistory writes what was seen of partitions.
-func (t *tool) writeHistory(path string, recorder *client.Recorder) error {
-	if path == cli.Dash {
-		return lin.WriteHistory(t.Data(), recorder.History(lin.Partition))
-	}
-	if err := createPrivate(path); err != nil {
-		return fmt.Errorf("write history: %w", err)
-	}
-	return lin.WriteFile(path, recorder.History(lin.Partition))
-}
-
-// createPrivate makes sure that a file exists and is closed to other users, before it gets the
-// payloads of messages. It leaves a pipe or a device as it is.
-func createPrivate(path string) error {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return nil
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
-	if err != nil {
-		return err
-	}
-	return multierr.Combine(file.Chmod(0o600), file.Close())
-}
 
 // messageLine is a message as JSON.
 type messageLine struct {

@@ -8,7 +8,7 @@ import (
 
 // The kinds of [Failure].
 const (
-	FailCore          = "core"                // spec/Core.tla does not allow a step
+	FailCore          = "core"                // the specification does not allow a step
 	FailAgreement     = "agreement"           // a replica meets a log that lacks committed ops
 	FailExecution     = "execution"           // an op executed twice, out of order or uncommitted
 	FailState         = "state"               // equal logs, different state machines

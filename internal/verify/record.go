@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/internal/bench"
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim"
@@ -35,12 +37,12 @@ func recordOptions(seed uint64) sim.Options {
 // vsrReplicas is the only number of replicas that the model has.
 const vsrReplicas = 3
 
-// Record runs the simulator and returns what happened as a trace. The trace goes
-// through the text of its format on the way, as one from a file does.
+// Record runs the simulator and returns what happened as a trace of version 1, for the checkers of
+// VSR.tla. The trace goes through the text of its format on the way, as one from a file does.
 //
 // Errors: options out of range, a trace that cannot be written or read.
 func Record(options sim.Options) (*traces.Trace, *sim.Result, error) {
-	text, result, err := bench.Record(TraceHeader(options), options)
+	text, result, err := bench.Record(basicHeader(options), options)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -55,8 +57,8 @@ func Record(options sim.Options) (*traces.Trace, *sim.Result, error) {
 	return t, result, err
 }
 
-// TraceHeader is the header of a recorded run's trace.
-func TraceHeader(options sim.Options) traces.Header {
+// basicHeader is the header of a trace that [Record] makes.
+func basicHeader(options sim.Options) traces.Header {
 	header := record.Header(options.Seed, max(options.Replicas, vsrReplicas), spec.SHA256("VSR"))
 	header.Commit, header.EarlyPrepare = runner.Revision(), options.EarlyPrepare()
 	header.Checkpoints = options.Faults == sim.FaultsSwarm && !options.NoCheckpoints
@@ -87,11 +89,7 @@ func Conform(from, to uint64) runner.Job {
 // conformSeed records one run and checks it.
 func conformSeed(seed uint64) runner.Check {
 	name := fmt.Sprintf("run of seed %d", seed)
-	var c runner.Check
-	t, result, err := Record(conformOptions(seed))
-	if err == nil {
-		c, err = ConformTrace(t)
-	}
+	c, result, err := conformRun(conformOptions(seed))
 	if err != nil {
 		return runner.Errored(name, runner.EngineConform, reproduceConform(seed), err)
 	}
@@ -102,6 +100,25 @@ func conformSeed(seed uint64) runner.Check {
 		c.Fail("the run itself failed: %s", result.Failure)
 	}
 	return c
+}
+
+// conformRun writes the trace of a run, and validates its text as that of a file.
+func conformRun(options sim.Options) (runner.Check, *sim.Result, error) {
+	var text bytes.Buffer
+	writer, err := traces.NewWriter(&text, CoresHeader(options))
+	if err != nil {
+		return runner.Check{}, nil, err
+	}
+	result, _, err := RunCores(options, writer)
+	if err = multierr.Append(err, writer.Flush()); err != nil {
+		return runner.Check{}, nil, err
+	}
+	reader, err := traces.NewReader(&text, "")
+	if err != nil {
+		return runner.Check{}, nil, err
+	}
+	c, err := ConformReader(reader, "")
+	return c, result, err
 }
 
 // conformOptions are those of a run that the Go model explains: every eighth has checkpoints.

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/sim"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // Swarm is the job that runs a range of seeds of the simulator, whose kinds of fault
@@ -18,6 +19,9 @@ import (
 func Swarm(
 	from, to uint64, options sim.Options, coverage bool, progress func(seeds.Progress),
 ) runner.Job {
+	options.Judge = func(h traces.Header) (func(traces.Event) string, error) {
+		return judgeBeyondCore(h)
+	}
 	job := runner.Job{
 		Name: "sim/swarm", Engine: runner.EngineSim,
 		Reproduce: fmt.Sprintf("viewstamp sim swarm --seeds %d..%d", from, to) + flagsOf(options),

@@ -8,11 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/sim"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
@@ -21,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/internal/verify"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 func (t *tool) simNodes() *cobra.Command {
@@ -97,32 +96,29 @@ crowded (more than 32 busy groups) or scattered (corruption on every server, at 
 // checkTraced returns the result of traceNodes as a check, with its time.
 func (t *tool) checkTraced(options nodes.Options, file string) (runner.Check, error) {
 	began := time.Now()
-	result, err := t.traceNodes(options, file)
+	result, written, err := t.traceNodes(options, file)
 	if err != nil {
 		return runner.Check{}, err
 	}
 	check := verify.NodesRun(result)
+	written.explain(&check)
 	check.Seconds = time.Since(began).Seconds()
 	return check, nil
 }
 
-// traceNodes runs a seed and writes its trace, also if the run fails: then it is wanted most.
-func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, error) {
+// traceNodes runs a seed and writes its trace.
+func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, traced, error) {
 	header, err := nodes.TraceHeader(options, spec.SHA256("Core"))
 	if err != nil {
-		return nil, err
+		return nil, traced{}, err
 	}
 	header.Commit = runner.Revision()
-	writer, err := t.CreateTrace(file, header)
-	if err != nil {
-		return nil, err
-	}
-	options.Trace, options.Judge = record.New(writer, record.Options{}), verify.JudgeNodes
-	result, err := nodes.Run(options)
-	if err = multierr.Combine(err, options.Trace.Err()); err != nil {
-		return nil, multierr.Append(err, writer.Abort())
-	}
-	return result, writer.Close()
+	var result *nodes.Result
+	written, err := t.writeTrace(file, header, func(to *traces.Writer) (rejected bool, err error) {
+		result, rejected, err = verify.RunNodes(options, to)
+		return rejected, err
+	})
+	return result, written, err
 }
 
 // nodesFlags are the flags of runs of whole processes.

@@ -32,7 +32,7 @@ are embedded in the program, so a name such as regress/4294 needs no file.
 
 For a single scenario, the command also prints the run: each block of commands with its output.`,
 			"viewstamp sim scenario regress/4294",
-			"viewstamp sim scenario traces/testdata/view_change",
+			"viewstamp sim scenario view_change",
 			"viewstamp sim scenario --update mine.txt"),
 		Args: cli.Some("FILE or FOLDER"),
 	}
@@ -49,13 +49,9 @@ For a single scenario, the command also prints the run: each block of commands w
 		if err := t.Outputs(command, args, "trace"); err != nil {
 			return err
 		}
-		if *trace != "" {
-			if len(scenarios) != 1 || !nodes.IsScenario(scenarios[0].text) {
-				return cli.Usage(command, "--trace needs exactly one scenario, in the format of 'sim shrink'")
-			}
-			if err := t.traceScenario(scenarios[0], *trace); err != nil {
-				return err
-			}
+		written, err := t.traceScenario(command, scenarios, *trace)
+		if err != nil {
+			return err
 		}
 		report := t.NewReport("sim scenario", *asJSON)
 		for _, s := range scenarios {
@@ -81,6 +77,7 @@ For a single scenario, the command also prints the run: each block of commands w
 			if len(scenarios) == 1 && !*asJSON {
 				t.printRun(result.Output)
 			}
+			written.explain(&c)
 			report.Add(c)
 		}
 		report.Total()
@@ -96,13 +93,22 @@ func (t *tool) printRun(run string) {
 	}
 }
 
-// traceScenario writes the trace of a scenario of whole processes.
-func (t *tool) traceScenario(s namedText, file string) error {
-	options, err := nodes.ParseScenario(s.name, s.text)
-	if err == nil {
-		_, err = t.traceNodes(options, file)
+// traceScenario writes the trace of a scenario of whole processes, unless file is empty.
+func (t *tool) traceScenario(
+	command *cobra.Command, scenarios []namedText, file string,
+) (written traced, err error) {
+	if file == "" {
+		return written, nil
 	}
-	return err
+	if len(scenarios) != 1 || !nodes.IsScenario(scenarios[0].text) {
+		return written, cli.Usage(command,
+			"--trace needs exactly one scenario, in the format of 'sim shrink'")
+	}
+	options, err := nodes.ParseScenario(scenarios[0].name, scenarios[0].text)
+	if err == nil {
+		_, written, err = t.traceNodes(options, file)
+	}
+	return written, err
 }
 
 // namedText is a scenario.

@@ -49,8 +49,8 @@ be changed, the command exits with status 3.
 `+appendTimeHelp,
 			"viewstamp client offset shop orders --consumer billing",
 			"viewstamp client offset shop orders --consumer billing --partition 0 --store 41",
+			"viewstamp client offset shop orders --group packers --store 2025-01-31T08:00:00Z",
 			"viewstamp client offset shop orders --group packers --store last",
-			"viewstamp client offset shop orders --group packers --store 2027-01-31T08:00:00Z",
 			"viewstamp client offset shop orders --group packers --partition 0 --delete"),
 		Args: args("STREAM", "TOPIC"),
 	}

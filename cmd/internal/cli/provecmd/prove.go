@@ -76,7 +76,7 @@ func Command(env *cli.Env) *cobra.Command {
 		Long: cli.Long(help,
 			"viewstamp prove Lock.tla",
 			"viewstamp prove Lock.tla --infer",
-			"viewstamp prove myspec",
+			"viewstamp prove my-folder",
 			"viewstamp prove VSR"),
 		Args: cobra.ArbitraryArgs,
 	}

@@ -75,12 +75,13 @@ viewstamp.trace is for this project's production protocol. Each line names an ac
 the model must allow. Fields listed as open are not compared. A trace that was imported, that
 begins in the middle or that has no total order is checked against invariants instead.
 
-A truncated file is undecided. Version 3, which 'sim nodes' records, is validated against
+A truncated file is undecided. Version 3, which simulators and nodes record, is validated against
 Core.tla. Versions 1 and 2 are validated against VSR.tla, and are also undecided if agreement
 could never be checked, if a disk fault may explain the mismatch, or once the members change.
 
---engine tlc checks a viewstamp.trace with TLC instead of the Go model. It takes at most 1,000
-requests and 20,000 events without open fields. --engine both fails if the verdicts differ.
+--engine tlc checks a viewstamp.trace against VSR.tla with TLC. It takes at most 1,000 requests
+and 20,000 events, without checkpoints or open fields. --engine both also runs the Go checker,
+and fails if their verdicts by VSR.tla differ.
 
 With --spec, check the logs of your own system against your own TLA+ spec. This needs a JDK.
 The files are the logs of one run, such as one for each node, and have no header. A line has
@@ -102,9 +103,10 @@ func (t *tool) traceConform() *cobra.Command {
 		Short: "validate recorded traces or states against the specification",
 		Long: cli.Long(conformHelp,
 			"viewstamp trace conform recorded.states.jsonl",
-			"viewstamp sim run --seed 7 --trace run.jsonl",
+			"viewstamp sim run --seed 7 --ticks 600 --faults heavy --trace run.jsonl",
+			"viewstamp trace conform run.jsonl",
 			"viewstamp trace conform --engine both run.jsonl",
-			"viewstamp trace conform --spec myspec n1.jsonl n2.jsonl n3.jsonl"),
+			"viewstamp trace conform --spec Raft.tla n1.jsonl n2.jsonl n3.jsonl"),
 		Args: cli.Some("FILE or FOLDER"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())

@@ -31,7 +31,8 @@ func (t *tool) traceExport() *cobra.Command {
 			doneStatusHelp,
 			"viewstamp trace export --to itf run.jsonl --out run.itf.json",
 			"viewstamp trace export --to perfetto run.jsonl --out run.json",
-			"viewstamp trace export --to mermaid run.jsonl"),
+			"viewstamp sim run --seed 7 --ticks 300 --faults heavy --trace short.jsonl",
+			"viewstamp trace export --to mermaid short.jsonl"),
 		Args: cli.One("FILE"),
 	}
 	format := command.Flags().String("to", "", "output format: itf, shiviz, perfetto or mermaid")

@@ -61,9 +61,9 @@ func (t *tool) tracePlay() *cobra.Command {
 		Short: "check that real hosts follow the runs of Core",
 		Long: cli.Long(playHelp,
 			"viewstamp trace play 4632",
-			"viewstamp trace play core_longest_log",
-			"viewstamp trace play --walks 5000 --seed 7 --save failure.run",
-			"viewstamp trace play failure.run"),
+			"viewstamp trace play --walks 100 --seed 7",
+			"viewstamp trace play core_longest_log --save longest.run",
+			"viewstamp trace play longest.run"),
 		Args: cobra.ArbitraryArgs,
 	}
 	var f playFlags

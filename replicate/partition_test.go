@@ -105,7 +105,8 @@ func (w *wired) carry(source, sink net.Conn, a, b int) {
 			if max(a, b) >= w.founders {
 				delay = time.Duration(w.readerDelay.Load())
 			}
-			queue <- packet{bytes.Clone(buffer[:n]), time.After(delay)}
+			due := time.After(delay) //nolint:forbidigo // The clock is fake.
+			queue <- packet{bytes.Clone(buffer[:n]), due}
 		}
 	}()
 	for p := range queue {

@@ -18,8 +18,12 @@ import (
 //
 // A walk picks an action first, and then the parts of its arguments one by one. An action, or a
 // kind of record, with many values therefore does not crowd out the others.
+//
+// Some values open further inputs: after a send there is an offset to store. A walk that picks them
+// no more often than the others spends the model's bounds on an almost empty state. So a walk with
+// all values first takes, a few times for each action, those that have most often opened inputs.
 
-// style is how a walk draws its preferences. The walks take the styles in turn.
+// style is how a walk draws its preferences.
 type style int
 
 const (
@@ -29,8 +33,10 @@ const (
 	subset
 	// focused also repeats one value in each place of the arguments. The values take turns at that.
 	focused
-	styles
 )
+
+// styles has those that the walks take in turn.
+var styles = []style{whole, focused, whole, subset}
 
 const (
 	// actionsKept and valuesKept are the shares of a subset. A step needs one action but may need
@@ -41,7 +47,9 @@ const (
 	// weightBits makes the weights of the actions differ up to sixteenfold.
 	weightBits = 5
 	// focus is the chance that a focused walk takes its favourite value where it can.
-	focus = 0.6
+	focus = 0.75
+	// openingShare divides the length of a walk. It gives the most opening steps of one action.
+	openingShare = 8
 	// stutterPenalty makes a walk take a step that changes nothing so many times less often.
 	stutterPenalty = 8
 )
@@ -68,18 +76,43 @@ type walk struct {
 	actions    map[string]float64
 	values     map[argument]float64
 	favourites map[place]string
+	// openings has the number of further steps in which each action takes its opening values.
+	openings map[string]int
+}
+
+// record counts the steps with a value, and those after which there were more edges than before.
+type record struct{ steps, opened int }
+
+func (r record) share() float64 { return float64(r.opened) / float64(max(r.steps, 1)) }
+
+// credit adds a step to the records of its values, if the edges after it are known.
+func (g *generator) credit(e *edge) {
+	after, isKnown := g.edges[e.reached]
+	if !isKnown {
+		return
+	}
+	for _, value := range e.parts() {
+		r := g.records[value]
+		r.steps++
+		if len(after) > len(g.edges[e.from]) {
+			r.opened++
+		}
+		g.records[value] = r
+	}
 }
 
 // newWalk returns the walk of a number, which takes so many steps.
 func (g *generator) newWalk(number, steps int) *walk {
 	w := &walk{
-		generator: g, style: style(number) % styles, steps: steps, actions: map[string]float64{},
-		values: map[argument]float64{}, favourites: map[place]string{},
+		generator: g, style: styles[number%len(styles)], steps: steps, actions: map[string]float64{},
+		values: map[argument]float64{}, favourites: map[place]string{}, openings: map[string]int{},
 	}
 	for _, action := range g.inputs {
 		w.actions[action] = w.draw(actionsKept) * float64(int(1)<<g.random.IntN(weightBits))
 		if g.isPursuing { // The actions that are seldom enabled are the ones that lead further.
 			w.actions[action] /= math.Pow(float64(1+len(g.byAction[action])), rarityPower)
+		} else if w.style == whole {
+			w.openings[action] = g.random.IntN(steps/openingShare + 1)
 		}
 	}
 	return w
@@ -115,7 +148,9 @@ func (w *walk) next(state stepper.State, length int) (*edge, error) {
 	action := weighted(w, actions, func(action string) float64 {
 		return w.actions[action] * penalty(changing[action])
 	})
-	return w.pickArguments(lists.Filter(edges, func(e *edge) bool { return e.Action == action })), nil
+	picked := w.pickArguments(lists.Filter(edges, func(e *edge) bool { return e.Action == action }))
+	w.openings[action]--
+	return picked, nil
 }
 
 func penalty(isChanging bool) float64 {
@@ -165,6 +200,10 @@ func (w *walk) pickValue(at place, edges []*edge) argument {
 	}
 	if len(values) == 1 {
 		return values[0]
+	}
+	if w.openings[at.action] > 0 {
+		best := slices.Max(lists.Map(values, func(a argument) float64 { return w.records[a].share() }))
+		values = lists.Filter(values, func(a argument) bool { return w.records[a].share() == best })
 	}
 	if w.style == focused && w.random.Float64() < focus {
 		if favourite := w.favourite(at, values); changing[favourite] {

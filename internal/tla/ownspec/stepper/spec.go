@@ -38,6 +38,9 @@ type Spec struct {
 	Config tlccfg.Config
 	// Inputs names actions that [ReadOutline] takes as leaves, even if they choose among others.
 	Inputs []string
+	// IsShort says that the evaluator will work for less than about a minute. Java's optimizing
+	// compiler then costs more than it saves.
+	IsShort bool
 }
 
 // Load reads the files of a specification.

@@ -208,19 +208,25 @@ func TestAGuardThatNoInputTestsIsListed(t *testing.T) {
 Off(m) == LET kind == m.kind IN kind = "off" /\ lamp' = FALSE /\ UNCHANGED msgs
 Next == \E m \in msgs : On(m) \/ Off(m)`
 	runTrials(t, map[string]trial{
-		"an address, and no constant": {body: lamp + `Eager == FALSE
+		"an address, and no constant": {
+			body: lamp + `Eager == FALSE
 Light(isOn) == isOn /\ lamp' = TRUE /\ UNCHANGED msgs
 On(m) == m.kind = "on" /\ (Light(Eager) \/ (lamp' = TRUE /\ UNCHANGED msgs))` + off,
-			start: newLamp, options: o, logs: `On at M.tla:7: m.kind = "on"`, omits: "isOn"},
-		"a true guard, and no branch": {body: lamp + `
+			start: newLamp, options: o, logs: `On at M.tla:7: m.kind = "on"`, omits: "isOn",
+		},
+		"a true guard, and no branch": {
+			body: lamp + `
 On(m) == /\ msgs # {} /\ UNCHANGED msgs
          /\ (lamp /\ UNCHANGED lamp) \/ (~lamp /\ lamp' = TRUE)` + off,
-			start: newLamp, options: o, logs: "msgs # {}", omits: ": ~lamp"},
-		"a message that the action looks up": {body: lamp + `
+			start: newLamp, options: o, logs: "msgs # {}", omits: ": ~lamp",
+		},
+		"a message that the action looks up": {
+			body: lamp + `
 On(m) == m.kind = "on" /\ m \in msgs /\ lamp' = TRUE /\ UNCHANGED msgs
 Off(m) == m \in msgs /\ m.kind = "off" /\ lamp' = FALSE /\ UNCHANGED msgs
 Next == \E m \in [kind : {"on", "off", "noise"}] : On(m) \/ Off(m)`, isLong: true,
-			start: newLamp, options: spectest.Options{Network: "msgs", Assume: names("msgs")}},
+			start: newLamp, options: spectest.Options{Network: "msgs", Assume: names("msgs")},
+		},
 	})
 }
 

@@ -32,6 +32,7 @@
 //
 //   - wal: the write-ahead log (WAL), its format, and recovery from torn or corrupt batches.
 //   - witness: notices that the WAL has lost its end.
+//   - marker: the format of the small files beside the WAL.
 //   - superblock: each group's durable view and checkpoint reference.
 //   - memberlist: the file of the newest member list.
 //   - checkpoint: writes and recovers a checkpoint.

@@ -49,8 +49,8 @@
 //   - groups/ffffffffffffffff/incoming/directory-*: empty. The names give the identity of this data
 //     directory and of each peer's (internal/runtime/roster).
 //   - groups/ffffffffffffffff/incoming/members.a, .b: two copies of the member list. Below feature
-//     level 3 they are absent until a node joins or the members change. Version 1, or 2 with the
-//     cluster's identity (internal/storage/memberlist).
+//     level 3 they are absent until a node joins or the members change. Version 1; 2 with the
+//     cluster's identity; 3 with a name or a reader (internal/storage/memberlist).
 //   - groups/ffffffffffffffff/incoming/plaintext: empty. The node has run without TLS, and has not
 //     yet reached all members with it (internal/runtime/process).
 //   - groups/GROUP/incoming/: other files are left by earlier releases, and removed at boot.

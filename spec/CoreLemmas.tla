@@ -208,7 +208,7 @@ RecallsHold ==
   \A r \in Replicas, v \in Views : IsOldCopy(rep[r]) /\ KnowsView(rep[r], v) => ~Fenced(r, v)
 RecallsHoldUses ==
   /\ "KnowsView" /\ "Fenced" /\ "ViewChangeQuorum" /\ "ReplicationQuorum" /\ VotersOverlap
-  /\ PrimaryVotes /\ RecallsInNewestEpoch
+  /\ "NackQuorum" /\ PrimaryVotes /\ RecallsInNewestEpoch
 
 OpeningCloses == \A v \in Views : v < newest => Closed(v)
 OpeningClosesUses ==

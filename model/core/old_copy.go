@@ -4,8 +4,8 @@ import "slices"
 
 // This file has the rules of CoreRecovery.tla for a replica whose disk is replaced with an old copy
 // of itself, and that notices it (R40). Until its boot, the replica counts as wiped. The others
-// report their views to it. It then boots with an untrusted log, in a view that enough of them have
-// not passed.
+// report their views to it. It then boots with an untrusted log, in a view that a nack quorum of
+// them has not passed.
 
 // IsOldCopy reports whether the replica's disk is an old copy from which it has not booted yet.
 func (r *Replica) IsOldCopy() bool { return r.Faults&FaultCopy != 0 }
@@ -26,6 +26,19 @@ func (s *State) recalls(r *Replica, b *Report) bool {
 	return b.Untrusted && !b.Wiped && (r.IsOldCopy() || r.Status == "" && s.Copies)
 }
 
+// reportsNeeded returns how many voters must have reported to an old copy that boots in a view. See
+// KnowsView in the specification.
+func (s *State) reportsNeeded(v View) int {
+	spare := s.VotersOf(v).Count() - s.viewChangeQuorum(v)
+	switch {
+	case s.Bugs.CoreCopyAsksTooFew:
+		return spare
+	case s.FewerReports || s.Bugs.CoreCopiesOutvote:
+		return spare + 1
+	}
+	return s.nackQuorum(v)
+}
+
 // checkRecall refuses the boot of an old copy in a view below one in which the replica may have
 // voted. It also refuses a log that no replica can have had. See RecallOK in the specification.
 func (s *State) checkRecall(r *Replica, b *Report) Refusal {
@@ -36,17 +49,13 @@ func (s *State) checkRecall(r *Replica, b *Report) Refusal {
 		}
 	}
 	voters, view := s.VotersOf(b.View), s.In(b.LogView)
-	needed := voters.Count() - s.viewChangeQuorum(b.View) + 1
-	if s.Bugs.CoreCopyAsksTooFew {
-		needed--
-	}
 	isOfView := len(view.Logs) > 0 && b.Log.Len() == b.Base
 	if len(view.Logs) > 0 && view.Tip.Has(b.Log) {
 		isOfView = b.Log.Has(view.Logs[0])
 	}
 	isKnown := func(e *Entry) bool { return b.Stored.Has(e) || b.Faulty.Has(e) || b.Doubtful.Has(e) }
 	switch {
-	case r.IsOldCopy() && (behind&voters).Count() < needed:
+	case r.IsOldCopy() && (behind&voters).Count() < s.reportsNeeded(b.View):
 		return "too few voters have reported that view or an earlier one to the old copy"
 	case len(s.In(s.First(b.View)).Logs) == 0:
 		return "the boot finds a view of an epoch that has never begun"

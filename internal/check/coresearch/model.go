@@ -22,7 +22,7 @@ type Config struct {
 	N, Founders, Leavers, Born             int
 	Replicated, Checkpoints, Exact         bool
 	Seals, Upgrades, HiddenDamage          bool
-	FormerCheckpoints                      bool
+	FormerCheckpoints, FewerReports        bool
 	Faults                                 []string
 	MaxEpoch, MaxView, MaxRequest, MaxRead int
 	MaxRestart, MaxFault, MaxVictim        int
@@ -126,7 +126,8 @@ func Model(c Config) explore.Model[State, Action] {
 		Voters: map[core.View]core.Replicas{},
 		Bugs:   scaffold.Switches[core.Bugs](c.Bugs), Exact: c.Exact,
 		Seals: c.Seals, Upgrades: c.Upgrades, HiddenDamage: c.HiddenDamage,
-		FormerCheckpoints: c.FormerCheckpoints, Copies: slices.Contains(c.Faults, faultCopy),
+		FormerCheckpoints: c.FormerCheckpoints, FewerReports: c.FewerReports,
+		Copies: slices.Contains(c.Faults, faultCopy),
 	}
 	alternating := [2]core.Replicas{1<<c.Founders - 1, 1<<c.N - 1<<c.Leavers}
 	for epoch := range view(c.MaxEpoch + 1) {

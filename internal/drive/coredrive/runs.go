@@ -49,13 +49,17 @@ type obstacle struct {
 	reason string
 }
 
+// onlyNodesRecall is the obstacle of each run with an old copy.
+const onlyNodesRecall = "only a whole node asks for the views of its peers; 'sim nodes' puts " +
+	"back old copies"
+
 // obstacles lists the runs that take a step which Core allows and the code never takes. The cores
 // must still follow such a run up to that step.
 var obstacles = map[string]obstacle{
 	"wiped_rejoins_ended": {28, "a primary leaves its epoch as it commits the change of voters, " +
 		"and answers no probe afterwards"},
-	"copy_asks_too_few": {17, "only a whole node asks for the views of its peers; 'sim nodes' " +
-		"puts back old copies"},
+	"copy_asks_too_few": {17, onlyNodesRecall},
+	"copies_outvote":    {14, onlyNodesRecall},
 	"disks_fill": {13, "a host drops an append only if it blocks a change of view or a repair; " +
 		"see disks_fill_on_cores"},
 	"grows_and_shrinks": {27, "a primary executes the earlier ops before it leaves its epoch; see " +

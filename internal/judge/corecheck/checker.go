@@ -178,7 +178,7 @@ func (c *Checker) group(e *traces.Event) *group {
 		config := &core.Config{
 			Replicated: e.Choices.Replicated, Born: e.Choices.Born, Exact: c.exact,
 			Seals: true, Upgrades: true, HiddenDamage: true, FormerCheckpoints: true,
-			Copies:    c.hasCopies,
+			Copies: c.hasCopies, FewerReports: true,
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[core.View]core.Replicas{0: c.founders},
 		}

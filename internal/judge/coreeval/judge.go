@@ -141,8 +141,9 @@ func (t *trial) giveConstants() {
 		"Replicated": eval.Bool(c.Replicated), "Checkpoints": eval.True, "Exact": eval.Bool(c.Exact),
 		"Seals": eval.Bool(c.Seals), "Upgrades": eval.Bool(c.Upgrades), "Bugs": t.Set(),
 		"HiddenDamage": eval.Bool(c.HiddenDamage), "FormerCheckpoints": eval.Bool(c.FormerCheckpoints),
-		"Faults":     t.Set(append(lists.Map(faults, t.String), t.String("disk"))...),
-		"MaxRequest": unbounded, "MaxRead": unbounded, "MaxRestart": unbounded,
+		"FewerReports": eval.Bool(c.FewerReports),
+		"Faults":       t.Set(append(lists.Map(faults, t.String), t.String("disk"))...),
+		"MaxRequest":   unbounded, "MaxRead": unbounded, "MaxRestart": unbounded,
 		"MaxFault": unbounded, "MaxVictim": unbounded,
 		// Only the definitions that are replaced below read these.
 		"Founders": eval.Int(1), "Leavers": eval.Int(0), "MaxEpoch": unbounded, "MaxView": unbounded,

@@ -49,6 +49,7 @@
 //     returned for 1 s; alert on both. A node that has had no room to catch up reports disk_full
 //     until it has caught up.
 //   - old_copy: 1 while the node runs on an old copy of its directory; see [DeclareCopy].
+//   - writes_may_be_lost: 1 if [Status].WritesMayBeLost is set; alert on it.
 //
 // A machine counts as stuck once a call has exceeded its time limit. The limit is 3 s for Apply,
 // and for a read that commands wait for. For ApplyBatch it is 3 s for each command, up to a minute.

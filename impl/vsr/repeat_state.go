@@ -12,6 +12,11 @@ type RepeatState struct{}
 
 func (RepeatState) isInput() {}
 
+// StateRecord returns the record that [RepeatState] would ask for. It serves a host that must free
+// WAL space before the replica may take its first step. Such a host sends no [StateStored], and
+// must let the write complete before that step.
+func (r *Replica) StateRecord() *StateRecord { return r.recordOf(r.log) }
+
 // storing reports whether a state record with an unchanged log view is being stored.
 func (b *rebase) storing() bool { return !b.to.IsZero() || b.repeating }
 

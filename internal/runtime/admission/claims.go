@@ -19,6 +19,9 @@ import (
 // 2 s, so a claim survives one lost dial.
 const claimLife = 10 * time.Second
 
+// neverAlone is the consequence of the mark that a sole voter sets before it stops (R40).
+const neverAlone = "the directory is now marked as an old copy, and cannot serve alone any more"
+
 // Claims tracks the claimants: nodes of other clusters that have proved that they know the cluster
 // key, and that expect a member of their own cluster at this node's address. Any goroutine may call
 // its methods.
@@ -51,8 +54,9 @@ func CheckUnverified(m Meeting) error {
 		return nil
 	}
 	return fmt.Errorf("this data directory is an old copy from before node %d became a voter, and "+
-		"without a key it cannot verify that node; let this node join on an empty directory, and "+
-		advice.KeepDirectory, m.Peer.Node)
+		"without a key it cannot verify that node; "+neverAlone+"; let this node join on an empty "+
+		"directory, and "+advice.KeepDirectory+"; if the other voters are gone, "+
+		advice.RebuildFromAll, m.Peer.Node)
 }
 
 // CheckClaimants returns an error if this node must stop because of the claimants. A node that has
@@ -62,8 +66,13 @@ func CheckClaimants(claimants members.Nodes, own *members.List, isNew bool) erro
 	if claimants == 0 || !isNew && claimants.Count() <= len(own.Members) {
 		return nil
 	}
+	remedy := "stop the nodes of the earlier cluster"
+	if isNew {
+		remedy += ", and create this node's directory again, because " + neverAlone
+	} else if own.Needed().Count() == 1 {
+		remedy += "; since " + neverAlone + ", " + advice.RebuildFromAll
+	}
 	return fmt.Errorf("node %v of another cluster with this name and key expects a member at this "+
 		"node's address; if this node has lost its disk, let it join that cluster on an empty "+
-		"directory, and "+advice.KeepDirectory+"; otherwise stop the nodes of the earlier cluster",
-		claimants)
+		"directory, and "+advice.KeepDirectory+"; otherwise %s", claimants, remedy)
 }

@@ -19,6 +19,9 @@ import (
 func (h *Host) prepared(prepares []vsr.StorePrepare) {
 	summary := h.core.Standing()
 	h.noteView(summary.View)
+	if !h.storage.hasOps.Load() { // A load is cheaper than a store that all shards would share.
+		h.storage.hasOps.Store(true)
+	}
 	for _, p := range prepares {
 		h.bodies.add(p.Prepare)
 		h.counters.LoggedBytes += uint64(p.Prepare.Header.Size)

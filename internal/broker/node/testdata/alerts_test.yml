@@ -22,6 +22,7 @@ tests:
       - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_old_copy{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_writes_may_be_lost{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 604800x30}
       - {series: 'viewstamp_certificate_expires_soon{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_restart_problems{job="viewstamp"}', values: 0x30}
@@ -57,6 +58,7 @@ tests:
       - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_old_copy{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_writes_may_be_lost{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 600x30}
       - {series: 'viewstamp_certificate_expires_soon{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_restart_problems{job="viewstamp"}', values: 1x30}
@@ -69,7 +71,7 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 25m
-        exp_samples: [{labels: '{}', value: 20}]
+        exp_samples: [{labels: '{}', value: 21}]
   - name: one node without a primary raises no alert for the group
     interval: 1m
     input_series:

@@ -101,7 +101,8 @@
 // After a run has passed, the simulator damages disks more than the protocol tolerates. The code
 // calls that final damage a "ruin". The boots must then fail or report the damage (fault_final.go).
 // The simulator may instead corrupt all copies of an op, or all state records; then no view may
-// start without the committed ops (fault_final_cluster.go).
+// start without the committed ops (fault_final_cluster.go). Or it puts back declared copies of any
+// number of disks, which must heal or stay held (fault_final_copies.go).
 //
 // A correct host never reaches the guards of the layers below it, so the simulator also acts as a
 // faulty caller. It repeats an old superblock update, and restores a metadata snapshot with a

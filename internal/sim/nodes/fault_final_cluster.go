@@ -40,17 +40,25 @@ func (s *simulation) damageWholeCluster() bool {
 	default:
 		return false
 	}
-	s.plan.space.idleAt, s.plan.space.cutOff, s.expectsForks = 0, false, true
+	s.expectsForks = true
+	s.goOnAfterRun(finalDamage)
+	return true
+}
+
+// goOnAfterRun lets the cluster run on after its run has passed. No trace records that, and the
+// figures of the run stay as they are.
+func (s *simulation) goOnAfterRun(do func()) {
+	s.options.Trace, s.options.Judge, s.core = nil, nil, nil
+	s.plan.space.idleAt, s.plan.space.cutOff = 0, false
 	run, blocked := s.result, vsr.OutcomeBlocked.String()
-	s.result = newResult(s.options) // The figures of the run stay as they are.
-	finalDamage()
+	s.result = newResult(s.options)
+	do()
 	for _, p := range s.processes {
 		p.collect()
 	}
-	run.Failure, run.Ruins = s.result.Failure, s.result.Ruins
+	run.Failure, run.Ruins, run.check = s.result.Failure, s.result.Ruins, s.result.check
 	run.Merges[blocked] += s.result.Merges[blocked]
 	s.result = run
-	return true
 }
 
 // loseQuorum commits an op on the smallest quorum, and then corrupts it on all of that quorum. One
@@ -139,7 +147,8 @@ func (s *simulation) loseLogViews() {
 // cutToQuorum cuts the links between the smallest replication quorum around the first group's
 // primary and all other processes. It returns that quorum.
 func (s *simulation) cutToQuorum() []*process {
-	primary := int(s.processes[0].state(0).Primary)
+	id := int(s.processes[0].state(0).Primary)
+	primary := slices.IndexFunc(s.processes, func(p *process) bool { return p.ID == id })
 	ring := slices.Concat(s.processes[primary:], s.processes[:primary])
 	quorum := vsr.QuorumsOf(len(ring)).Replication
 	s.network.NoticedAt = never

@@ -240,8 +240,13 @@ func (s *simulation) finish() error {
 		return err
 	}
 	s.checkVacuity()
-	if r.Failure == nil && !stranded && !s.options.Calm && s.operator == nil {
-		if s.finalDamage(); r.Failure != nil {
+	if r.Failure == nil && !stranded && !s.options.Calm {
+		if s.snapshotsAt > 0 && s.atHighestLevel() {
+			s.goOnAfterRun(s.restoreVolumes)
+		} else if s.operator == nil {
+			s.finalDamage()
+		}
+		if r.Failure != nil {
 			r.Failure.AfterRun = true
 		}
 	}

@@ -47,7 +47,7 @@ func TestEachCheckHasOnePromise(t *testing.T) {
 		}
 	}
 	// These concern the simulator itself.
-	listed := []string{"checkVacuity", "format", "injectOldCopy", "putBack"}
+	listed := []string{"checkVacuity", "format", "copyDisk", "declareCopy"}
 	for _, p := range allPromises() {
 		if p.mutant != "" {
 			listed = append(listed, p.checks...)

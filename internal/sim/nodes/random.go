@@ -57,6 +57,8 @@ type randomSources struct {
 	syncs random
 	// expiry decides when clients change a topic's expiry.
 	expiry random
+	// copies decides the final restore of old copies (fault_final_copies.go).
+	copies random
 	// seed is the run's seed.
 	seed uint64
 	// sources has the generators behind all of the above, for reseed.
@@ -73,7 +75,7 @@ func newRandomSources(seed uint64) randomSources {
 	for _, r := range []*random{
 		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
 		&c.timing, &c.space, &c.profile, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
-		&c.points, &c.age, &c.images, &c.syncs, &c.expiry,
+		&c.points, &c.age, &c.images, &c.syncs, &c.expiry, &c.copies,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}
 	}

@@ -3,6 +3,7 @@ package nodes_test
 import (
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -44,7 +45,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "3a00a178edc8ae60 c602b3e3c8601460 523351f73ef32fcf 3ee8e0306e791530 ", digests)
+	assert.Equal(t, "3a00a178edc8ae60 c602b3e3c8601460 a1834acdd6e014f9 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -59,7 +60,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "2060f64190855e35ddcf61e05d47e84f13abf57742a8ef9d301c0af5d1590f77",
+	assert.Equal(t, "4063ac6c9647c2ea721e4072078aa1dfa0205a7df9bff34b2630ef36da9eea42",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 
@@ -114,6 +115,26 @@ func TestSeedsPass(t *testing.T) {
 		result := run(t, nodes.Options{Seed: seed, Ticks: 600})
 		assert.True(t, result.Passed, result.String())
 	}
+}
+
+// A replica of a group that is cut off stays held, while the other groups fill the WAL.
+func TestAHeldReplicaDoesNotPinTheWAL(t *testing.T) {
+	t.Parallel()
+	result := run(t, nodes.Options{Seed: 22, Only: []string{"old_copy", "leave_view"}})
+	assert.True(t, result.Passed, result.String())
+}
+
+func TestRestoredVolumesHealOrStayHeld(t *testing.T) {
+	t.Parallel()
+	seen := map[string]int{}
+	for seed := uint64(1); len(seen) < 3; seed++ {
+		require.Less(t, seed, uint64(30), "the seeds have only had %v", seen)
+		result := run(t, nodes.Options{Seed: seed, Ticks: 500, Only: []string{"old_copy", "member"}})
+		require.True(t, result.Passed, result.String())
+		maps.Copy(seen, result.Ruins)
+	}
+	assert.ElementsMatch(t, []string{"copies_healed", "copies_held", "copy_of_other_voters"},
+		slices.Collect(maps.Keys(seen)))
 }
 
 // If 48 clients took turns at a table of 16 rows, they would need more time than a run has.

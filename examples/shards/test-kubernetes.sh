@@ -74,7 +74,12 @@ refuses 's/Policy: Parallel/Policy: Random/' 'is invalid'
 refuses 's/runAsNonRoot: true/runAsNonRoot: false/' 'would violate PodSecurity'
 validate_broker ''
 echo "PASSED: the API server accepts viewstamp.yaml and refuses three broken copies"
+for job in declare-copy rebuild; do
+	sed s/data-viewstamp-N/data-viewstamp-1/ "../deploy/kubernetes/$job.yaml" |
+		kubectl create --namespace restricted --dry-run=server --validate=strict \
+			--warnings-as-errors --filename -
+done
 
 start kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 \
-	--controllers job,statefulset,pvc-protection
+	--controllers job,statefulset,pvc-protection,garbagecollector
 "$@"

@@ -159,7 +159,7 @@ func (c *cluster) config(i int) string {
 		"[listen]\nadmin = %q\n[storage]\nwal_file = \"2 MiB\"\nwal_max = \"64 MiB\"\n"+
 		"[run]\ntick = \"5ms\"\nshards = 1\n[users]\nroot_password = %q\n",
 		c.dirs[i], c.name, i, c.admins[i], password)
-	for j := range 3 {
+	for j := range c.mesh {
 		text += fmt.Sprintf("[[replicas]]\nmesh = %q\nclient = %q\n", c.mesh[j], c.clients[j])
 	}
 	file := filepath.Join(c.home, fmt.Sprintf("node%d.toml", i))

@@ -26,8 +26,8 @@ import (
 func (c *cluster) snapshotVolumes() (volumes string) {
 	c.t.Helper()
 	volumes = c.t.TempDir()
-	c.killAll()
 	for i := range 3 {
+		c.nodes[i].Stop() // After a kill, a copy would not trust the log of a replicated topic.
 		require.NoError(c.t, os.CopyFS(dataOn(volumes, i), os.DirFS(c.dirs[i])))
 	}
 	c.startAll(c.program)

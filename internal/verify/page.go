@@ -2,6 +2,8 @@ package verify
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/judge/export"
@@ -49,6 +51,7 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 		trace.Header.RefusedAt = refused.Step // The page blames the messages of that step.
 		for i, step := range found.VSR[1:] {
 			page.Sends = append(page.Sends, kindsSent(&found.VSR[i].State, &step.State, step.Action))
+			page.Contents = append(page.Contents, contentsSent(&found.VSR[i].State, step))
 			log := lists.Map(step.State.Log(step.Action.Replica), vsr.Entry.String)
 			page.Logs = append(page.Logs, append([]string{}, log...))
 		}
@@ -122,4 +125,37 @@ func kindsSent(before, after *vsr.State, a vsr.Action) []string {
 		int(v)%after.Replicas() != r) // The vote of the primary never travels.
 	add(export.KindStartView, len(before.StartViews(v)) < len(after.StartViews(v)))
 	return kinds
+}
+
+// contentsSent returns the fields of the vote, the StartView or the answer to a probe that a step
+// has added to the network, or "".
+func contentsSent(before *vsr.State, step explore.Step[vsr.State, vsr.Action]) string {
+	after, a := &step.State, step.Action
+	v := after.View(a.Replica)
+	text := func(log vsr.Log) string { return "log=[" + lists.Join(log, " ", vsr.Entry.String) + "]" }
+	switch a.Kind { //nolint:exhaustive // The other messages have no log.
+	case vsr.ActionSendDoViewChange:
+		for _, vote := range after.Votes(v) {
+			if vote.Replica == a.Replica {
+				return fmt.Sprintf("log_view=%d %s", vote.LogView, text(vote.Log))
+			}
+		}
+	case vsr.ActionBecomePrimary:
+		for _, m := range after.StartViews(v) {
+			isSame := func(old vsr.StartView) bool { return old.Commit == m.Commit && old.Log.Equal(m.Log) }
+			if !slices.ContainsFunc(before.StartViews(v), isSame) {
+				return text(m.Log)
+			}
+		}
+	case vsr.ActionAnswerProbe:
+		for _, m := range after.Answers(a.Arg) {
+			isSame := func(old vsr.Answer) bool {
+				return old.View == m.View && old.Commit == m.Commit && old.Log.Equal(m.Log)
+			}
+			if !slices.ContainsFunc(before.Answers(a.Arg), isSame) {
+				return text(m.Log)
+			}
+		}
+	}
+	return ""
 }

@@ -155,7 +155,8 @@ const isAcknowledgement = (f) =>
   !f.events?.some((e) => e.action === "Refuse");
 
 /**
- * Who has acknowledged the op of a PrepareOK so far. A primary that stores the op counts itself.
+ * Who has acknowledged the op of a PrepareOK so far. A primary counts itself once it has stored the
+ * op, even if its copy becomes corrupt later.
  * @type {(frames: Frame[], at: number) => Fact[]}
  */
 function acknowledgementFacts(frames, at) {
@@ -168,8 +169,11 @@ function acknowledgementFacts(frames, at) {
   const senders = past
     .filter((p) => isAcknowledgement(p) && p.message?.view === m.view && p.message.op === m.op)
     .map((p) => p.message?.from ?? m.from);
-  const { base, log } = f.replicas[m.to],
-    own = log[m.op - base - 1]?.body === "stored" ? [m.to] : [];
+  const hasStored = past.some((p) => {
+    const s = p.replicas[m.to];
+    return s?.logView === m.view && s.log[m.op - s.base - 1]?.body === "stored";
+  });
+  const own = hasStored ? [m.to] : [];
   const replicas = [...new Set([...own, ...senders])].sort();
   return [{ kind: "acknowledged", op: `${m.op}`, replicas, count: Math.ceil(f.replicas.length / 2) }];
 }

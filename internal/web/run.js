@@ -147,7 +147,7 @@ export function drawRunStep(run, index, messages) {
   return [
     ...section("Changes", "ul", "changes", changes),
     ...section("Messages", "ul", "needs", messages),
-    html("h3", {}, index === 0 || step.tag === "✕" ? "State" : "State after this step"),
+    html("h3", {}, index === 0 ? "State" : `State ${step.tag === "✕" ? "before" : "after"} this step`),
     drawState(run, index),
     ...section(`Source, with the lines that the step ${step.tag === "✕" ? "stops at" : "uses"}`, "pre", "source", source),
   ];

@@ -151,6 +151,10 @@ func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 	paused := "cluster server stepwise\nhold r1 disk\ntimeout r1\ntimeout r1\n" +
 		"crash r0\ncrash r1\ncrash r2\nstep\n----\n"
 	runs = append(runs, sessionRun(t, paused, paused))
+	// The primary has counted itself before its copy becomes corrupt.
+	corrupt := "cluster server stepwise mutant=nack_faulty\nrequest to=r0\nrot r0 op=1\n" +
+		"step\nstep\nstep\nstep\n----\n"
+	runs = append(runs, sessionRun(t, corrupt, corrupt))
 	sessions := uint64(200)
 	if testing.Short() {
 		sessions = 25

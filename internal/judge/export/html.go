@@ -43,6 +43,9 @@ type Page struct {
 	Sends [][]string `json:"sends,omitempty"`
 	// Logs has, for each event of a counterexample, the names of the entries in its replica's log.
 	Logs [][]string `json:"logs,omitempty"`
+	// Contents has, for each event of a counterexample of VSR, the fields of the vote or the StartView
+	// that its step has sent, or "". A mutant's message need not have its sender's log.
+	Contents []string `json:"-"`
 	// Quorums has, for a counterexample, the sizes that the correct model gives the quorums. Its
 	// index is the number of voters.
 	Quorums []Quorums `json:"quorums,omitempty"`
@@ -141,7 +144,7 @@ func (d *pageData) addMessages(t *traces.Trace) {
 	case d.Core != nil:
 		d.IsCore, judged = true, d.Core.Messages()
 	case d.Offset == 1:
-		judged = counterexampleMessages(t, d.Logs)
+		judged = counterexampleMessages(t, d.Contents)
 	default:
 		for _, m := range Messages(t) {
 			d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
@@ -153,8 +156,8 @@ func (d *pageData) addMessages(t *traces.Trace) {
 }
 
 // counterexampleMessages returns the messages of a counterexample of VSR in the form of Core's.
-// Each vote and StartView names its sender's log, and the same rule blames them.
-func counterexampleMessages(t *traces.Trace, logs [][]string) []corerun.Message {
+// Each vote and StartView names its contents, and the same rule blames them.
+func counterexampleMessages(t *traces.Trace, contents []string) []corerun.Message {
 	var steps []corerun.Effect
 	messages := Messages(t)
 	for _, e := range t.Events {
@@ -168,11 +171,8 @@ func counterexampleMessages(t *traces.Trace, logs [][]string) []corerun.Message 
 		}
 	}
 	all := lists.Map(messages, func(m Message) corerun.Message {
-		if m.Kind == KindDoViewChange {
-			m.Text += fmt.Sprintf(" log_view=%d", t.Events[m.Sent-1].After.LogView)
-		}
 		if m.Kind == KindDoViewChange || m.Kind == KindStartView {
-			m.Text += " log=[" + strings.Join(logs[m.Sent-1], " ") + "]"
+			m.Text = strings.TrimSpace(m.Text + " " + contents[m.Sent-1])
 		}
 		return corerun.Message{From: m.From, To: m.To, Sent: m.Sent, Received: m.Received, Text: m.Text}
 	})

@@ -518,6 +518,17 @@ for (const [build, serve] of Object.entries({
       assert.ok(await stepUntil("no longer has ops 1 to 2 (a and b) in its log", 80));
     });
 
+    it("counts a primary whose copy has become corrupt", async () => {
+      await select("#lesson", "");
+      await select("#mutant", "nack_faulty");
+      await press("Send request");
+      await page.locator("#r0").getByRole("button", { name: /^Corrupt/ }).dispatchEvent("click");
+      await idle(page);
+      assert.ok(await stepUntil("r0 commits op 1", 5));
+      assert.match(await text("#sentence"), /needs 2 acknowledgements, and has 2: from r0 and r1/);
+      await select("#mutant", "");
+    });
+
     it("keeps the keyboard's focus when the last message is dropped", async () => {
       await select("#lesson", "");
       await press("Send request");

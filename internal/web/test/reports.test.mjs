@@ -142,6 +142,38 @@ describe("the trace page", { skip }, () => {
     assert.match(await text("#dialog"), /x < 3/);
   });
 
+  it("marks only a missed goal as a failure", async (t) => {
+    const file = join(folder, "goals.html");
+    const spec = ["--spec", "cmd/internal/cli/checkcmd/testdata/specs/goals", "--cfg", "Lift"];
+    const reached = ["--reach", "OpenAtTop", "--reach", "floor = 1"];
+    for (const missed of [[], ["--reach", "floor' > floor + 1"]]) {
+      const check = viewstamp("check", ...spec, ...missed, ...reached, "--html", file);
+      if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
+      await page.goto(pathToFileURL(file).href);
+      assert.deepEqual(await texts("#views .other:not(.failure)"), [
+        "In another run: floor = 1 is reached in state 2",
+      ]);
+      const failures = await texts("#views .failure");
+      assert.equal(failures.length, missed.length / 2);
+      for (const title of failures) assert.match(title, /^✕ floor' > floor \+ 1 is not reached/);
+    }
+  });
+
+  it("says that the table of a rejected line has the state before it", async (t) => {
+    const file = join(folder, "rejected.html"),
+      spec = "internal/harness/compat/testdata/checkers/cells";
+    const log = join(spec, "swapped-then-wrong.jsonl");
+    const check = viewstamp("trace", "conform", "--spec", spec, "--html", file, log);
+    if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
+    await page.goto(pathToFileURL(file).href);
+    assert.ok((await texts("#detail h3")).includes("State before this step"));
+  });
+
+  it("labels a vote with its own log, and not with its sender's", async () => {
+    await visit(["check", "--bug", "dvc_drops_hollow"], "#14");
+    assert.match(await text("#detail"), /own vote view=2 log_view=1 log=\[\]/);
+  });
+
   it("labels the message that loses the op in a run of VSR", async () => {
     await visit(["check", "--bug", "volatile_view"]);
     assert.ok((await texts(".label.blamed")).includes("StartView view=1 log=[]"));

@@ -61,6 +61,7 @@ func (a *answers) addGoals(
 ) {
 	seconds := time.Since(began).Round(time.Millisecond).Seconds()
 	var firstMiss *runner.Check
+	var unreached []explain.Other
 	for _, result := range results {
 		c := result.Check
 		if len(c.Supplied) > 0 && firstMiss != nil { // All missed goals have the same untaken actions.
@@ -75,7 +76,14 @@ func (a *answers) addGoals(
 		if result.Run != nil {
 			page := explain.Page{Title: "A run of " + q.cfg.Module, About: cmp.Or(c.Reason, c.Detail)}
 			a.showRun(ctx, q, runOf(result.Run), page)
+		} else if c.Status != runner.Passed {
+			unreached = append(unreached, explain.Other{
+				Title: c.Reason, Text: c.Reason + "\n" + c.Detail, IsFailure: c.Status == runner.Failed,
+			})
 		}
+	}
+	if drawn := a.explanations[a.found]; drawn != nil {
+		drawn.page.Others = append(unreached, drawn.page.Others...)
 	}
 }
 

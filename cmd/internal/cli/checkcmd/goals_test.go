@@ -85,8 +85,8 @@ func TestEachGoalHasItsRunInJSONAndOnThePage(t *testing.T) {
 	t.Parallel()
 	page := filepath.Join(t.TempDir(), "run.html")
 	status, text := checkSpec(t, "goals --cfg Lift --json", "--html", page,
-		"--reach", `door = "open"`, "--reach", "Down", "--eval", "Low")
-	require.Equal(t, cli.StatusPassed, status, text)
+		"--reach", `door = "open"`, "--reach", "Down", "--reach", "floor = 7", "--eval", "Low")
+	require.Equal(t, cli.StatusFailed, status, text)
 	var report struct {
 		Checks []struct {
 			Goal string
@@ -99,13 +99,15 @@ func TestEachGoalHasItsRunInJSONAndOnThePage(t *testing.T) {
 		}
 	}
 	require.NoError(t, json.NewDecoder(strings.NewReader(text)).Decode(&report))
-	require.Len(t, report.Checks, 2)
+	require.Len(t, report.Checks, 3)
 	assert.Equal(t, `door = "open"`, report.Checks[0].Goal)
 	assert.Equal(t, 3, report.Checks[1].Run.States)
 	assert.Equal(t, "TRUE", report.Checks[1].Run.Explanation.Steps[0].Values["Low"])
 	drawn, err := os.ReadFile(page)
 	require.NoError(t, err)
 	assert.Contains(t, string(drawn), "In another run: Down is reached in state 3")
+	assert.Contains(t, string(drawn), "floor = 7 is not reached")
+	assert.Equal(t, 1, strings.Count(string(drawn), `"isFailure":true`))
 	assert.NotContains(t, text+string(drawn), "ViewstampExpression")
 }
 

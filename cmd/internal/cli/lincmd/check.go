@@ -27,6 +27,8 @@ type checker struct {
 	json  bool
 	load  lin.LoadOptions
 	check lin.CheckOptions
+	// hasDrawn says that the page of --html has been written.
+	hasDrawn bool
 }
 
 // run checks the files. An unreadable file among several gets a row and does not end the run, but
@@ -58,8 +60,12 @@ func (c *checker) run(command *cobra.Command, files []string) (err error) {
 		}
 	}
 	report.Total()
-	if err := report.End(); len(unreadable) == 0 {
-		return err
+	verdict := report.End()
+	if c.flags.html != "" && !c.hasDrawn {
+		fmt.Fprintln(c.env.Stderr, "viewstamp: no history was checked, so no file was written")
+	}
+	if len(unreadable) == 0 {
+		return verdict
 	}
 	return fmt.Errorf("could not read %d of %d files; the first: %w", len(unreadable), len(files),
 		unreadable[0])
@@ -117,6 +123,7 @@ func (c *checker) draw(result *lin.Result) error {
 	if err := result.WriteHTML(&page); err != nil {
 		return err
 	}
+	c.hasDrawn = true
 	return c.env.WriteFile(c.flags.html, page.Bytes())
 }
 

@@ -81,6 +81,12 @@ func TestTheMemoryLimitIncludesReading(t *testing.T) {
 	path := clitest.Write(t, "history.txt", text)
 	stdout, _ := program.Exits(t, cli.StatusUndecided, "lin check --memory 1MiB", path)
 	assert.Contains(t, stdout, "raise --memory")
+
+	page := clitest.Write(t, "page.html", "the page of another history")
+	_, stderr := program.Exits(t, cli.StatusUndecided, "lin check --memory 1MiB --html", page, path)
+	assert.Contains(t, stderr, "so no file was written")
+	_, stderr = program.Exits(t, cli.StatusPassed, "lin check --html", page, path)
+	assert.NotContains(t, stderr, "no file")
 }
 
 func TestJSONHasTheOrderOrTheWitness(t *testing.T) {

@@ -25,6 +25,8 @@ type Page struct {
 type Other struct {
 	Title string `json:"title"`
 	Text  string `json:"text"`
+	// IsFailure is false for a finding that fails no check, such as a goal that is reached.
+	IsFailure bool `json:"isFailure"`
 }
 
 // Rejection is a line of a log that does not fit.

@@ -104,3 +104,21 @@ func TestPorcupineDisputesAFalseViolationOfTheLazySearch(t *testing.T) {
 	r.searchOne(0, firstRoundSteps, unlimited)
 	assert.Equal(t, StopDisputed, r.reports[0].Stop)
 }
+
+func TestAWitnessWithTheFirstWriteFailsOnlyIfItsHistoryDoes(t *testing.T) {
+	t.Parallel()
+	rescued := 0
+	for seed := range uint64(3000) {
+		h := &fewValues(seed).history
+		h.Operations = h.Operations[1:] // Without the opening write, the initial value matters.
+		w := mustCheck(t, h, CheckOptions{}).Witness
+		for _, initial := range []string{"0", "1", "2"} {
+			options := CheckOptions{Initial: Text(initial), SkipWitness: true}
+			if w != nil && mustCheck(t, h, options).Verdict == Linearizable {
+				require.Equal(t, Linearizable, mustCheck(t, w.withFirstWrite(h), options).Verdict, seed)
+				rescued++
+			}
+		}
+	}
+	assert.Greater(t, rescued, 300)
+}

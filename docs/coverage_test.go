@@ -115,7 +115,7 @@ func TestEveryCommandOfTheGuidesIsRun(t *testing.T) {
 		if path != labPage {
 			assert.Empty(t, blocksIn(labPlace, text), "the lab does not read %s", path)
 		}
-		if !strings.HasPrefix(path, "docs/reference/") && !strings.HasPrefix(path, "docs/explain/") {
+		if !isNoGuide.MatchString(path) {
 			assert.NoError(t, escapeError(text, run), path)
 		}
 	}
@@ -158,3 +158,6 @@ func TestACommandThatWouldNotBeRunIsReported(t *testing.T) {
 	}
 	assert.NoError(t, escapeError("Run `viewstamp check --cfg NAME`.", run))
 }
+
+// isNoGuide matches the pages that may name a command without running it.
+var isNoGuide = regexp.MustCompile(`^docs/(reference/|explain/|contributing/(checks|decisions))`)

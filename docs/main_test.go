@@ -79,7 +79,10 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 	t.Parallel()
 	all := pages(t)
 	for path := range all {
-		if name, is := strings.CutPrefix(path, "docs/"); is && name != "README.md" {
+		if strings.HasPrefix(path, "docs/contributing/") {
+			listed := strings.Contains(read(t, "../CONTRIBUTING.md"), "]("+path+")")
+			assert.True(t, listed, "CONTRIBUTING.md has no link to %s", path)
+		} else if name, is := strings.CutPrefix(path, "docs/"); is && name != "README.md" {
 			listed := strings.Contains(all["docs/README.md"], "]("+name+")")
 			assert.True(t, listed, "docs/README.md has no link to %s", name)
 		}

@@ -10,7 +10,8 @@ import (
 )
 
 // A mutant of Core has parts in several files, and a part that is left out does not fail any
-// search. These rules name each missing part. docs/how-to/change-the-protocol.md has the steps.
+// search. These rules name each missing part. docs/contributing/change-the-protocol.md has the
+// steps.
 
 const (
 	coreMutantsPath = "spec/CoreMutants.tla"

@@ -29,6 +29,4 @@
 //     coredrive asks for such steps.
 //   - In a trace file, the feature level or the policy by which a replica acts. Only a simulator
 //     knows which ones it should have (setting.go).
-//
-// docs/explain/verification.md says what share of random changes to impl/vsr it rejects.
 package corecheck

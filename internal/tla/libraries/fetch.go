@@ -101,7 +101,7 @@ func askedWait(response *http.Response) time.Duration {
 // endsInTime reports whether a wait ends before the deadline that a context must have.
 func endsInTime(ctx context.Context, wait time.Duration) bool {
 	deadline, _ := ctx.Deadline()
-	return wait == 0 || wait < time.Until(deadline)
+	return wait == 0 || wait < time.Until(deadline) //nolint:forbidigo // The wait is a real time.
 }
 
 // store gives a file its name only when it is whole, because a check may be reading the folder.

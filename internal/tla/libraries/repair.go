@@ -38,8 +38,11 @@ var repairs = map[string][]string{
 // agrees with their Java. The Java takes a negative number as its 32 bits.
 var domains = map[string][][2]string{
 	"Bitwise": {
-		{"x & y", `x >= 0 /\ y >= 0`}, {"x | y", `x >= 0 /\ y >= 0`}, {"x ^^ y", `x >= 0 /\ y >= 0`},
-		{"Not(a)", "a >= 0"}, {"shiftR(n,pos)", `n >= 0 /\ pos >= 0`},
+		{"x & y", `x >= 0 /\ y >= 0`},
+		{"x | y", `x >= 0 /\ y >= 0`},
+		{"x ^^ y", `x >= 0 /\ y >= 0`},
+		{"Not(a)", "a >= 0"},
+		{"shiftR(n,pos)", `n >= 0 /\ pos >= 0`},
 	},
 }
 

@@ -122,6 +122,29 @@ func newPool(checksEmpty bool) func() spectest.Driver {
 	}
 }
 
+func TestAConditionThatLeadsToFalseIsAGuard(t *testing.T) {
+	t.Parallel()
+	counting := func(step string, limit int, failure string) trial {
+		return trial{
+			body:  "VARIABLE x\nInit == x = 0\nInc == " + step + "\nNext == Inc \\/ Inc",
+			fails: failure, isLong: failure == "",
+			start: func() spectest.Driver {
+				var s struct{ X int }
+				return driverOf(&s, map[string]any{"Inc": func() { s.X = min(s.X+1, limit) }})
+			},
+		}
+	}
+	const bounded = "IF x < 3 THEN x' = x + 1 ELSE FALSE"
+	assumed := counting(bounded, 9, "")
+	assumed.options.Assume = names("x")
+	runTrials(t, map[string]trial{
+		"wrong":   counting(bounded, 9, "is false: "+bounded),
+		"a case":  counting("CASE x = 3 -> FALSE [] OTHER -> x' = x + 1", 9, "is false: CASE"),
+		"right":   counting(bounded, 3, ""),
+		"assumed": assumed,
+	})
+}
+
 func TestAnActionWithoutAChoiceIsForbidden(t *testing.T) {
 	t.Parallel()
 	chosen := spectest.Options{Assume: names("s")}

@@ -52,6 +52,24 @@ final class Guards {
     return kindOf(set, c, p).equals(CHECK);
   }
 
+  /**
+   * Reports whether an IF or a CASE counts as one guard. It does if a check has selected an arm
+   * that reads only constants, as in IF x < 3 THEN x' = x + 1 ELSE FALSE.
+   */
+  boolean isGuard(OpApplNode choice, SemanticNode selected, Context c, Walk.Path p) {
+    if (!kindOf(selected, c, p).equals(SWITCH)) {
+      return false;
+    }
+    for (SemanticNode[] arm : Syntax.arms(choice)) {
+      if (arm[0] != null && kindOf(arm[0], c, p).equals(CHECK)) {
+        return true;
+      } else if (arm[1] == selected) {
+        break;
+      }
+    }
+    return false;
+  }
+
   private String kindOf(SemanticNode formula, Context c, Walk.Path p) {
     if (((LevelNode) formula).getLevel() > LevelConstants.ConstantLevel) {
       return CHECK;

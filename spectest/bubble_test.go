@@ -61,7 +61,7 @@ func TestCodeWithTimersRunsInABubble(t *testing.T) {
 	}
 	runTrials(t, map[string]trial{
 		"right":    with("", "", false),
-		"leak":     with("leak", "Driver.Close must end them\nthe inputs, shrunk from", false),
+		"leak":     with("leak", "if they need time to end\nthe inputs, shrunk from", false),
 		"late":     with("late", "Expire: the program has isHeld = true", true),
 		"deadlock": with("deadlock", "can never return", true),
 	})

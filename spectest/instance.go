@@ -97,7 +97,8 @@ func (in *instance) close() (err error) {
 		<-in.bubble.ended // Each goroutine has ended or is blocked, so that takes no time.
 		if err == nil && in.bubble.deadlock != nil {
 			err = &behave.CrashError{
-				Cause: errors.New("some goroutines are still blocked; Driver.Close must end them"),
+				Cause: errors.New("some goroutines are still blocked; Driver.Close must end them, and " +
+					"sleep if they need time to end"),
 			}
 		}
 	}

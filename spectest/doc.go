@@ -1,5 +1,5 @@
-// Package spectest lets a TLA+ specification drive Go code in a test. It is the library behind
-// 'viewstamp trace gen --spec' and 'viewstamp trace replay --exec'.
+// Package spectest lets a TLA+ specification drive Go code in a test. For a program in another
+// language, use 'viewstamp trace gen --spec' and 'viewstamp trace replay --exec'.
 //
 // Give [Run] a function for each action of the specification, and one that reports the state:
 //
@@ -22,22 +22,6 @@
 // takes no struct with a field N, then each n that the action allows is right.
 //
 // [Options.Internal] lets one call be several steps, and [Options.Bubble] is for code with timers
-// or goroutines. docs/reference/spectest.md has the rules and the limits.
-//
-// # Values
-//
-// Arguments, messages and the state are converted much as by encoding/json, with its tags and its
-// interfaces for marshalling.
-//
-//	TLA+                    Go
-//	number, boolean         an integer, bool
-//	string, model value     string
-//	sequence                a slice or an array
-//	set                     a slice without repetitions, map[T]bool or map[T]struct{}
-//	function                a map, whose keys may be arrays or structs; a slice for 1..n or 0..n-1
-//	record                  a struct or a map
-//
-// Nil is the empty set, sequence or function. The name of a struct's field fits that of a record or
-// a variable whatever their case and underscores. One struct may serve several kinds of record: a
-// field that a record lacks must be zero.
+// or goroutines. docs/reference/spectest.md has the rules, the limits, and the Go type for each
+// kind of TLA+ value.
 package spectest

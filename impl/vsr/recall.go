@@ -20,8 +20,8 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // log. Spec: Core!RecallOK.
 type Recall struct {
 	// View is the highest view that the other voters have reported since the boot. The reports must
-	// come from a nack quorum of voters that have forgotten nothing. A view below the replica's own has
-	// no effect.
+	// come from a nack quorum of voters that have forgotten nothing. A view below the replica's own
+	// has no effect.
 	View wire.View
 	// Incarnation replaces Config.Incarnation. It must be new if the replica has sent a message.
 	Incarnation wire.Incarnation

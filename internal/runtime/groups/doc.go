@@ -98,9 +98,10 @@
 //     one does. Add another, and use it only once Levels.Enabled has reached its level. Add it to
 //     the workloads of internal/sim/nodes.
 //
-// Two kinds of addition need no level. A message between two nodes that an older peer can do without
-// may depend on the revision of the handshake instead, as those about ages do (package transport).
-// A file that an older release can ignore goes into a folder named incoming (package datadir).
+// Two kinds of addition need no level. A message between two nodes that an older peer can do
+// without may depend on the revision of the handshake instead, as those about ages do (package
+// transport). A file that an older release can ignore goes into a folder named incoming (package
+// datadir).
 //
 // # Feature levels (R25)
 //

@@ -58,18 +58,20 @@ func (n *Node) Serves(at vsr.Standing) bool {
 		(at.Primary != n.config.Replica || n.ReachesQuorum())
 }
 
-// HasPrimary is [Node.Serves], but also requires that another node, as the primary, has a quorum.
-// It decides what this node reports. Requests are routed by Serves alone, because the primary knows
-// its own links sooner, and refuses a request if it has no quorum.
+// HasPrimary is [Node.Serves], but also requires that the primary has a quorum of nodes that are
+// not held, even if it is another node. It decides what this node reports. Requests are routed by
+// Serves alone, because the primary knows its own links sooner, and refuses a request if it has no
+// quorum.
 func (n *Node) HasPrimary(at vsr.Standing) bool {
 	if !n.Serves(at) {
 		return false
 	}
-	if at.Primary == n.config.Replica || !n.Holds(failoverLevel) {
-		return true
+	reached, known := n.reached(), true
+	if at.Primary != n.config.Replica {
+		reached, known = n.peers.ReachedBy(at.Primary)
+		known = known && n.Holds(failoverLevel)
 	}
-	reached, known := n.peers.ReachedBy(at.Primary)
-	return !known || n.isQuorum(reached)
+	return !known || n.isQuorum(reached&^n.heldCopies.load())
 }
 
 // SoleRelay returns a peer that must not be restarted: it relays around a broken link of this node,

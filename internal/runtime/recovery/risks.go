@@ -75,7 +75,7 @@ func (v *Survivors) Risks() (lines []string) {
 		} else if s.isBlank {
 			lines = append(lines, s.Name+" is blank or has not caught up, and does not count.")
 		} else if v.isOldCopy(s) {
-			lines = append(lines, s.Name+" is an old copy, and does not count.")
+			lines = append(lines, s.Name+" is an old copy: its logs are used, but may lack later writes.")
 		}
 	}
 	quorumWithout := func(witnesses members.Nodes) bool {

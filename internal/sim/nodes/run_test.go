@@ -60,7 +60,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "4063ac6c9647c2ea721e4072078aa1dfa0205a7df9bff34b2630ef36da9eea42",
+	assert.Equal(t, "2060f64190855e35ddcf61e05d47e84f13abf57742a8ef9d301c0af5d1590f77",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -88,8 +88,12 @@ func (c claim) names(checked []string, definitions func() []string) []string {
 			return []string{word}
 		}
 	}
-	if len(words) == 1 && !c.has("temporal") &&
-		(slices.Contains(definitions(), words[0]) || c.followsFailure(words[0]) && !c.has("liveness")) {
+	if len(words) != 1 || c.has("temporal") {
+		return nil
+	}
+	// In "violation Invariant", only the capital tells a name from a word of the rule.
+	isLikeName := !slices.Contains(describingWords, words[0]) && !c.has("liveness")
+	if isLikeName && c.followsFailure(words[0]) || slices.Contains(definitions(), words[0]) {
 		return words
 	}
 	return nil

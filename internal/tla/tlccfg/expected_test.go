@@ -50,7 +50,8 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 		`\* EXPECT: pass`, `\* EXPECT: Unlistde`, `\* Expected: No violation`, `\* Expected: Alone`,
 		`\* Expected: Alone (holds)`, `\* EXPECT Alone (holds)`, `\* expect: Alone is not violated`,
 		`\* expect: pass 30 checks 2`, `\* expects Alone violated`, `\* expect: Alone выполняется`,
-		`\* EXPECT`, `\* EXPECT: invariant`,
+		`\* EXPECT`, `\* EXPECT: invariant`, `\* Expected: violation of`,
+		`\* expect: fail invariant`,
 	} {
 		got, err := read(comment)
 		assert.NoError(t, err, comment)
@@ -61,6 +62,7 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 		"does not check it": {
 			`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`,
 			`\* expect: fail Renamed`, `\* Expected: Unlisted is violated`, `\* expect: Aloen fails`,
+			`\* expect: violation Invariant`,
 			`\* EXPECT: Unlisted`, "CHECK_DEADLOCK FALSE \\* EXPECT Deadlock",
 		},
 		`write "\* EXPECT Alone"`: {`\* EXPECT alone`, `\* expect: alone`},

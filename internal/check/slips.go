@@ -36,6 +36,19 @@ type clash struct {
 	text string
 	// later is the conjunct that TLC evaluates second, which is the one that can be false.
 	later sany.Place
+	// guards has the conjuncts up to the last one before later that tests only the current state.
+	guards []sany.Place
+	// isReached says that TLC's counters show an attempt beyond those guards.
+	isReached bool
+}
+
+// isMissedBy reports whether the search has got as far as the clash, and the attempts in a
+// sample of its states have not.
+func (c clash) isMissedBy(attempts explain.Furthest) bool {
+	hasStopped := func(guard sany.Place) bool {
+		return slices.ContainsFunc(attempts.Places, guard.Contains)
+	}
+	return c.isReached && attempts.IsSampled && slices.ContainsFunc(c.guards, hasStopped)
 }
 
 // Attempter tries actions in the states of a search that has found so many distinct ones. It
@@ -66,6 +79,7 @@ func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, attempt
 		failed := slices.IndexFunc(s.clashes, func(c clash) bool {
 			return slices.Contains(furthest.Places, c.later)
 		})
+		missed := slices.IndexFunc(s.clashes, func(c clash) bool { return c.isMissedBy(furthest) })
 		switch {
 		case s.missing != "":
 			part.Leave("never taken, and " + s.missing)
@@ -73,6 +87,9 @@ func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, attempt
 			part.Excuse(neverTaken)
 		case failed >= 0:
 			part.Leave("never taken, and " + s.clashes[failed].text + "; remove one of the two")
+		case missed >= 0:
+			part.Leave("never taken although its guards held, and " + s.clashes[missed].text +
+				"; remove one of the two")
 		case !isTried && err != nil:
 			part.Leave(fmt.Sprintf("never taken, and %s; it is not known whether the action fails "+
 				"there: %.300s", s.clashes[0].text, runner.OneLine(err.Error())))
@@ -175,7 +192,10 @@ func (f *slipFinder) judge(action string, v visit, branch *sany.Node) {
 	for branch != nil && (branch.Tag() == "LetInNode" || branch.Tag() == "LabelNode") {
 		branch = branch.Body()
 	}
-	found := slip{clashes: f.clashesAmong(conjuncts), branch: branch}
+	isEvaluated := func(x *sany.Node) bool {
+		return f.run.Counted.HasEvaluated(action, v.formula.Place(), x.Place())
+	}
+	found := slip{clashes: f.clashesAmong(conjuncts, isEvaluated), branch: branch}
 	if v.isWholeStep {
 		found.missing = f.withoutValue(v.formula)
 	}
@@ -213,7 +233,9 @@ func (f *slipFinder) isFalse(x *sany.Node) bool {
 }
 
 // clashesAmong returns the clashes of some conjuncts, which are in the order of their evaluation.
-func (f *slipFinder) clashesAmong(conjuncts []*sany.Node) (clashes []clash) {
+func (f *slipFinder) clashesAmong(
+	conjuncts []*sany.Node, isEvaluated func(*sany.Node) bool,
+) (clashes []clash) {
 	for i, keeping := range conjuncts {
 		if f.tree.Operator(keeping).Standard() != "UNCHANGED" {
 			continue
@@ -223,7 +245,15 @@ func (f *slipFinder) clashesAmong(conjuncts []*sany.Node) (clashes []clash) {
 			if variable := f.assignedBy(x); slices.Contains(kept, variable) {
 				text := fmt.Sprintf("%s is assigned at %s, and is UNCHANGED at %s", variable.Name(),
 					x.Where(), keeping.Where())
-				clashes = append(clashes, clash{text, conjuncts[max(i, j)].Place()})
+				guards := conjuncts[:max(i, j)]
+				for len(guards) > 0 && f.speaksOfNextState(guards[len(guards)-1]) {
+					guards = guards[:len(guards)-1]
+				}
+				clashes = append(clashes, clash{
+					text: text, later: conjuncts[max(i, j)].Place(),
+					guards:    lists.Map(guards, (*sany.Node).Place),
+					isReached: slices.ContainsFunc(conjuncts[len(guards):], isEvaluated),
+				})
 			}
 		}
 	}

@@ -64,6 +64,10 @@ func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 		"bounded":                            {cli.StatusPassed, "at Epochs.tla:7", "remove"},
 		"recorded --cfg Inline":              {cli.StatusUndecided, inline + "; remove", "not known"},
 		"recorded --cfg Inline --set From=3": {cli.StatusPassed, inline, "remove"},
+
+		// The walks that sample this graph end before the guard of Wrap holds.
+		"deep":                    {cli.StatusUndecided, "its guards held, and laps is", "sampled"},
+		"deep --set WrapAt=20000": {cli.StatusPassed, "Wrap: never taken; laps is assigned", "held"},
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()

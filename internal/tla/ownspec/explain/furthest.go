@@ -29,12 +29,14 @@ type Action struct {
 	Branch *stepper.Place
 }
 
-// Furthest is what has stopped an action where it got furthest. It is zero if no guard was false.
+// Furthest is what has stopped an action where it got furthest. It is empty if no guard was false.
 type Furthest struct {
 	// Reason is a clause for a report. It is empty for a branch.
 	Reason string
 	// Places has the false formulas.
 	Places []stepper.Place
+	// IsSampled says that the action was tried in only some of the reachable states.
+	IsSampled bool
 }
 
 // FurthestGuards says of each of some actions what has stopped it where it got furthest. distinct
@@ -90,7 +92,7 @@ func attemptEach(
 		if err != nil {
 			return attempts, err
 		}
-		attempt := Furthest{Places: places}
+		attempt := Furthest{Places: places, IsSampled: !isWhole}
 		if len(furthest.Causes) > 0 && action.Branch == nil {
 			attempt.Reason = where + " " + (&explainer{spec: spec}).guard(call, furthest).Reason
 		}

@@ -23,7 +23,8 @@ import (
 
 // kubelet stands in for the scheduler and the only node of a cluster, because a real kubelet
 // needs a container runtime. It runs each pod of a Job as a local process, and serves its log.
-// Other pods stay pending.
+// Other pods stay pending. So do those that mount a claim, because their commands would act on this
+// machine's own folders.
 type kubelet struct {
 	dir string // It has a file with the log of each pod.
 	env []string
@@ -39,8 +40,13 @@ type pod struct {
 			Command, Args []string
 			Env           []struct{ Name, Value string }
 		}
+		Volumes []volume
 	}
 }
+
+type volume struct{ PersistentVolumeClaim *struct{} }
+
+func (v volume) isClaim() bool { return v.PersistentVolumeClaim != nil }
 
 // kubernetesShell uses the API server and the controllers that
 // examples/shards/test-kubernetes.sh has started on loopback.
@@ -93,6 +99,9 @@ func (k kubelet) runPending(ctx context.Context) error {
 		return err
 	}
 	for _, p := range pending.Items {
+		if slices.ContainsFunc(p.Spec.Volumes, volume.isClaim) {
+			continue
+		}
 		if err := k.run(ctx, p); err != nil {
 			return err
 		}

@@ -125,6 +125,8 @@ func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 		require.Greater(t, report.Partitions[0].Linearized, pictureOperationsMax)
 		page := mustDraw(t, h, report)
 		requireLabel(t, page, "undecided (out of steps)")
+		header, _, _ := strings.Cut(page, "</header>")
+		assert.Regexp(t, `operation at which the search stopped: \w`, header)
 		assert.Zero(t, strings.Count(page, "cannot be"), "an undecided page blames no operation")
 		assert.Equal(t, pictureOperationsMax, drawn(page))
 	})

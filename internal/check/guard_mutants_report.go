@@ -91,7 +91,7 @@ func (w *Worth) Text() string {
 }
 
 func (w *Worth) resultOf(f *Finding) string {
-	violation := fmt.Sprintf("%s is violated in state %d", f.Property, f.States)
+	violation := tlc.Violation(f.Property, f.States)
 	switch f.Property {
 	case tlc.Deadlock:
 		violation = fmt.Sprintf("state %d is a deadlock", f.States)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -61,7 +62,7 @@ func (f found) unfinished() string {
 
 // violation says in a clause what is violated, and where.
 func (c *Counterexample) violation() string {
-	what := fmt.Sprintf("%s is violated in state %d", c.Property, c.States)
+	what := tlc.Violation(c.Property, c.States)
 	if c.Reason != "" {
 		what += " (" + c.Reason + ")"
 	}

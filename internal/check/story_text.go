@@ -10,34 +10,46 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
+// DescribeMutant returns the name of a mutant with its module's description of it.
+func DescribeMutant(module, bug string) (string, error) {
+	mutants, err := spec.Mutants(module)
+	text := fmt.Sprintf("Mutant %s of %s", bug, module)
+	for _, m := range mutants {
+		if m.Name == bug && m.Meaning != "" {
+			text += ": " + m.Meaning
+		}
+	}
+	return text, err
+}
+
+// DescribeProperty returns the name of a property with what it requires, in its comment's words.
+func DescribeProperty(module, property string) (string, error) {
+	invariants, err := spec.Invariants(module)
+	for _, invariant := range invariants {
+		if invariant.Name == property {
+			return property + claimOf(invariant), nil
+		}
+	}
+	return property, err
+}
+
 // introduce writes what the counterexample is one of.
 func introduce(b *strings.Builder, cfg spec.Cfg, bug string, c *Counterexample) error {
 	if bug != "" {
-		mutants, err := spec.Mutants(cfg.Module)
+		mutant, err := DescribeMutant(cfg.Module, bug)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(b, "Mutant %s of %s", bug, cfg.Module)
-		for _, m := range mutants {
-			if m.Name == bug && m.Meaning != "" {
-				fmt.Fprintf(b, ": %s", m.Meaning)
-			}
-		}
-		b.WriteString(".\n")
+		b.WriteString(mutant + ".\n")
 		if cfg.Mutant == bug && cfg.Seed != "" {
 			fmt.Fprintf(b, "Seen in the wild as %s.\n", cfg.Seed)
 		}
 	}
-	invariants, err := spec.Invariants(cfg.Module)
+	property, err := DescribeProperty(cfg.Module, c.Property)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(b, "It breaks %s", c.Property)
-	for _, invariant := range invariants {
-		if invariant.Name == c.Property {
-			b.WriteString(claimOf(invariant))
-		}
-	}
+	b.WriteString("It breaks " + property)
 	if runs, err := cfg.Config.Constants.Set("Followed"); err == nil { // It is no whole search.
 		fmt.Fprintf(b, ".\nCfg %s follows only the written run %s, so a shorter behaviour may do so "+
 			"too.\n", cfg.Name, strings.Join(runs, ", "))

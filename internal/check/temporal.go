@@ -84,13 +84,16 @@ func (s *typed[S, A]) live(
 		if err := explore.PrintLiveness(&text, s.model, v); err != nil {
 			return temporal{}, fmt.Errorf("print counterexample: %w", err)
 		}
-		reason := "the required state is never reached: no fair step is left"
+		reason := "the behaviour then stays in that state forever, because none of the steps that " +
+			"fairness requires is possible"
 		if len(v.Cycle) > 0 {
 			round := append([]explore.Step[S, A]{v.Path[len(v.Path)-1]}, v.Cycle...)
-			reason = fmt.Sprintf("the required state is never reached: %s repeat forever",
-				strings.Join(explore.Labels(round), ", "))
+			reason = "the behaviour then repeats these steps forever: " +
+				strings.Join(explore.Labels(round), ", ")
 		}
-		return temporal{counterexample: s.describe(v.Property, reason, text.String(), v.Path)}, nil
+		c := s.describe(v.Property, reason, text.String(), v.Path)
+		c.WithLoop = s.describe(v.Property, reason, c.Text, slices.Concat(v.Path, v.Cycle))
+		return temporal{counterexample: c}, nil
 	case found.Pending == 0:
 		return temporal{vacuous: "no state triggers a temporal property, so the properties hold " +
 			"vacuously"}, nil

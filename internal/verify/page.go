@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,14 +21,18 @@ import (
 const refusedTitle = "The correct protocol does not take this step"
 
 // noneRefused explains a mutant's page on which no step has that mark.
-const noneRefused = "\nThe mutant has changed no step so far, so none is marked. It changes what " +
-	"can happen next. This property is about that, and holds in this state without the mutant."
+const noneRefused = "\nThe correct protocol can take all these steps too, so none is marked. " +
+	"The mutant differs in the steps that are possible after them."
 
 // CounterexamplePage returns what draws a counterexample of Core or VSR. The page marks the state
 // that violates the property, and the first step that the correct model refuses. Steps have the
-// numbers of the listing, where the initial state is 1.
+// numbers of the listing, where the initial state is 1. A failure of liveness also has one round of
+// its loop.
 func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace, error) {
 	page := export.Page{Offset: 1, Core: found.Core, Quorums: quorumSizes()}
+	if found.WithLoop != nil || found.Property == "NoStall" { // Only VSR has that invariant.
+		page.Loop, found = found.States-1, cmp.Or(found.WithLoop, found)
+	}
 	var trace *traces.Trace
 	refused := export.Failure{Title: refusedTitle}
 	switch {
@@ -64,9 +69,10 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 	violated := export.Failure{
 		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
 	}
-	if found.Property == "NoStall" { // Only VSR has that property.
-		last := found.VSR[len(found.VSR)-1].State
-		violated.AtEnd, violated.Lane = true, new(vsr.Stalled(&found.VSRConfig, &last))
+	if page.Loop > 0 {
+		if err := explainStall(&violated, found, trace.Header.Mutant, page.Loop); err != nil {
+			return page, nil, err
+		}
 	}
 	refused.Why = "Only the mutant " + trace.Header.Mutant + " allows it.\n" + refused.Why
 	switch {
@@ -132,7 +138,7 @@ func kindsSent(before, after *vsr.State, a vsr.Action) []string {
 func contentsSent(before *vsr.State, step explore.Step[vsr.State, vsr.Action]) string {
 	after, a := &step.State, step.Action
 	v := after.View(a.Replica)
-	text := func(log vsr.Log) string { return "log=[" + lists.Join(log, " ", vsr.Entry.String) + "]" }
+	text := func(log vsr.Log) string { return "log=" + entriesText(log) }
 	switch a.Kind { //nolint:exhaustive // The other messages have no log.
 	case vsr.ActionSendDoViewChange:
 		for _, vote := range after.Votes(v) {

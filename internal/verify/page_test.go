@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -62,6 +63,7 @@ func requireMark(t *testing.T, cfg spec.Cfg, found *check.Counterexample) {
 	require.NoError(t, err)
 	assert.Equal(t, cfg.Mutant, trace.Header.Mutant)
 	assert.Len(t, page.Changes, len(trace.Events))
+	found = cmp.Or(found.WithLoop, found)
 	taken := cleanPrefix
 	if found.Core != nil {
 		taken = cleanCorePrefix
@@ -78,6 +80,29 @@ func requireMark(t *testing.T, cfg spec.Cfg, found *check.Counterexample) {
 	require.Equal(t, steps+1, page.Failures[at].Step)
 	if action != "" {
 		assert.Equal(t, action, trace.Events[steps].Action)
+	}
+}
+
+func TestThePageOfAFailureOfLivenessSaysWhatIsRequiredAndHasTheLoop(t *testing.T) {
+	t.Parallel()
+	manifest, err := spec.Read()
+	require.NoError(t, err)
+	cfgs := manifest.Select(func(c spec.Cfg) bool { return c.Name == "live-bug-same_view_sv" })
+	require.Len(t, cfgs, 1)
+	outcome, err := check.Go(t.Context(), cfgs[0], check.Options{Workers: 1})
+	require.NoError(t, err)
+	page, trace, err := CounterexamplePage(outcome.Counterexample)
+	require.NoError(t, err)
+	require.Len(t, trace.Events[page.Loop:], 8)
+	stall := page.Failures[0]
+	assert.True(t, stall.AtEnd)
+	assert.Equal(t, new(0), stall.Lane)
+	for _, words := range []string{
+		"its whole log eventually commits", "Steps 17 to 24 repeat forever",
+		"a normal replica adopts a StartView of its own view",
+		"r0 is a backup in view 1, with log [1.1.1] and commit number 1. It has executed 0",
+	} {
+		assert.Contains(t, stall.Why, words)
 	}
 }
 

@@ -43,10 +43,18 @@ func (c claim) fitsClass(is *frame) bool {
 func (c claim) fitsReason(is *frame) bool {
 	m := is.Message
 	switch {
+	case c.Detail == "unstarted":
+		return c.now.is("view_change", c.View) && c.now.primary == c.Replica
+	case c.Detail == "recovering":
+		return c.now.status == "recovering"
 	case m == nil:
 		return c.Op == 0
 	case c.Op > 0:
 		return m.Op == c.Op && c.Op <= c.old.commit
+	case c.Detail == "earlier":
+		return m.View < c.now.view
+	case c.Detail == "known":
+		return c.old.is("normal", m.View) && m.View == c.View && m.Base+len(m.Log) <= len(c.old.log)
 	case c.Word == "newer":
 		return m.View > c.old.view
 	case c.Word == "stale":

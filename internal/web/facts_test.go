@@ -16,14 +16,15 @@ import (
 // This file says when a fact of sentences.js is true of a step. A fact of an unknown kind is false.
 
 type fact struct {
-	Kind, Request, Word               string
+	Kind, Request, Word, Detail       string
 	Replica, Peer, View, Count, Total int
 	Op                                int `json:",string"`
-	Replicas                          []int
+	Replicas, Ops                     []int
 	Entries                           []string
 	Message                           struct {
 		Name, Part string
 		View, Op   *int
+		Ops        []int
 	}
 }
 
@@ -353,7 +354,7 @@ func (c claim) names(m *message, from, to int) bool {
 	return m != nil && m.From == from && m.To == to &&
 		strings.EqualFold(said.Name, strings.ReplaceAll(m.Kind, "_", "")) &&
 		(said.Op == nil || *said.Op == m.Op) && (said.View == nil || *said.View == m.View) &&
-		(said.Part == "grant") == m.Granted &&
+		slices.Equal(said.Ops, m.Ops) && (said.Part == "grant") == m.Granted &&
 		(m.Granted || strings.TrimPrefix(said.Part, "seal ") == m.Seal)
 }
 
@@ -427,7 +428,14 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 		return is.Kind == "timer" && is.Replica == c.Replica && c.fitsTimer()
 	},
 	"acknowledged": claim.countsAcknowledgements,
+	"uncommitted":  func(c claim, _, _ *frame) bool { return c.after[c.Peer].commit == c.Op-1 },
 	"awaits":       func(c claim, _, _ *frame) bool { return len(c.now.log)+1 == c.Op },
+	"sendsEach": func(c claim, _, _ *frame) bool {
+		return every(c.Ops, func(op int) bool {
+			c.Message.Op = &op
+			return c.sends()
+		})
+	},
 	"finishes": func(c claim, _, is *frame) bool {
 		return is.Kind == "execute" && is.Replica == c.Replica
 	},

@@ -31,6 +31,7 @@ function named(m) {
     name: nameOf(m.kind),
     part: partOf(m),
     op: hasOp ? m.op : undefined,
+    ops: m.ops,
     view: hasView ? m.view : undefined,
   };
 }
@@ -119,12 +120,29 @@ function causeFacts(f, before, sent) {
   return [{ kind: "timer", replica, word, topic: TOPICS[sent[0]?.kind]?.[1] ?? "Network" }];
 }
 
+/**
+ * Which case of its reason a refusal is, where the reason alone would mislead.
+ * @type {(f: Frame, refusal: import("./sentences.js").Action) => string | undefined}
+ */
+function refusalDetail(f, { replica, args: { reason } }) {
+  const { status, view } = f.replicas[replica],
+    m = f.message,
+    isEarlier = m !== undefined && m.view < view;
+  if (reason === "stale" && isEarlier) return "earlier";
+  if (reason === "stale" && m?.kind === "start_view") return "known";
+  if (reason !== "not_primary" || m?.kind === "do_view_change") return undefined;
+  if (m?.kind === "prepare_ok" && isEarlier) return "earlier";
+  if (view % f.replicas.length !== replica || status === "normal") return undefined;
+  return status === "recovering" ? "recovering" : "unstarted";
+}
+
 /** What the replicas have recorded. @type {(f: Frame) => Fact[]} */
 function eventFacts(f) {
   // The actions that follow show that a prepare was admitted, and its class why it was refused.
+  // Only the refusal of a prepare of a later view has a reason of its own.
   const told = (f.events ?? []).filter(
     ({ action, args }) =>
-      !(action === "Admit" && /^(next|fill)$/.test(args.class)) && args.reason !== "prepare",
+      !(action === "Admit" && /^(next|fill|newer_view)$/.test(args.class)) && args.reason !== "prepare",
   );
   return told.flatMap((e) => {
     const { status, view, logView, committed, base, log } = f.replicas[e.replica],
@@ -134,6 +152,7 @@ function eventFacts(f) {
     const acknowledged = f.message?.kind === "prepare_ok" ? f.message.op : Infinity;
     if (e.args.reason === "unknown_op" && acknowledged <= committed) fact.op = `${acknowledged}`;
     if (e.action === "ClientRequest") fact.request = letter(Number(e.args.request));
+    if (e.action === "Refuse") fact.detail = refusalDetail(f, e);
     if (e.action === "Refuse" && f.message) fact.message = named(f.message);
     if (e.action === "Refuse" && f.kind === "request") fact.request = letter(f.requests.length);
     if (e.action === "Refuse" || e.action === "Admit") fact.topic = undefined;
@@ -175,7 +194,13 @@ function acknowledgementFacts(frames, at) {
   });
   const own = hasStored ? [m.to] : [];
   const replicas = [...new Set([...own, ...senders])].sort();
-  return [{ kind: "acknowledged", op: `${m.op}`, replicas, count: Math.ceil(f.replicas.length / 2) }];
+  const count = Math.ceil(f.replicas.length / 2),
+    next = f.replicas[m.to].committed + 1,
+    waits = replicas.length >= count && next < m.op;
+  return [
+    { kind: "acknowledged", op: `${m.op}`, replicas, count },
+    ...(waits ? [{ kind: "uncommitted", op: `${next}`, peer: m.to }] : []),
+  ];
 }
 
 /** @type {(s: import("./session.js").Replica) => string[]} */
@@ -197,7 +222,22 @@ function sendFacts(sent) {
       replicas = [...new Set([...(facts.get(key)?.replicas ?? []), m.to])];
     facts.set(key, { kind: "sends", replica: m.from, message, replicas });
   }
-  return [...facts.values()];
+  return joinOps([...facts.values()]);
+}
+
+/** Messages that differ only in their op make one fact. @type {(sends: Fact[]) => Fact[]} */
+function joinOps(sends) {
+  /** @type {Map<string | Fact, Fact[]>} */
+  const groups = new Map();
+  for (const fact of sends) {
+    const { replica, replicas, message: m } = fact,
+      key = m?.op && m.name !== "Commit" ? `${replica} ${m.name} ${replicas}` : fact;
+    groups.set(key, [...(groups.get(key) ?? []), fact]);
+  }
+  return [...groups.values()].map((group) => {
+    const ops = group.map((fact) => fact.message?.op ?? 0).sort((a, b) => a - b);
+    return ops.length === 1 ? group[0] : { ...group[0], kind: "sendsEach", ops };
+  });
 }
 
 /** @type {(f: Frame, before: Frame) => Fact[]} */
@@ -239,8 +279,8 @@ function factsAt(frames, at) {
   const sent = f.flight.filter((m) => !before.flight.some((old) => old.id === m.id));
   const facts = [
     ...causeFacts(f, before, sent),
-    ...acknowledgementFacts(frames, at),
     ...eventFacts(f),
+    ...acknowledgementFacts(frames, at),
     ...lostOpFacts(f, before),
     ...sealFacts(f, before),
     ...sendFacts(sent),

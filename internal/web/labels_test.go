@@ -1,6 +1,7 @@
 package web_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -63,6 +64,7 @@ func requireTrueLabels(t *testing.T, name string, found *check.Counterexample) (
 	t.Helper()
 	var page struct{ Messages [][]any }
 	require.NoError(t, json.Unmarshal(mutantRun(t, name, found).data, &page))
+	found = cmp.Or(found.WithLoop, found)
 	for _, m := range page.Messages {
 		number := func(i int) int { return int(m[i].(float64)) }
 		from, to, sent, received, label := number(0), number(1), number(2), number(3), m[4].(string)

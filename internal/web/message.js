@@ -1,6 +1,7 @@
 // Opens a message: what it means, and the fields that it carries.
 import { html } from "./dom.js";
 import { openDialog } from "./references.js";
+import { opsText } from "./sentences.js";
 import { letter, nameOf } from "./session.js";
 
 /** @typedef {import("./session.js").Message} Message */
@@ -52,6 +53,7 @@ function fieldsOf(m) {
     prepare_ok: [["Op", m.op]],
     commit: [["Commit number", m.op]],
     start_view_change: m.seal ? [["Seal", SEAL_PARTS[m.seal]]] : [],
+    request_prepares: [["Asks for", opsText(m.ops)]],
     pre_vote: [["Kind", m.granted ? "grant" : "request"]],
     do_view_change: [
       ["Log view", m.logView ?? 0],
@@ -63,7 +65,9 @@ function fieldsOf(m) {
       ["Commit number", commit],
     ],
   };
-  return [["View", m.view], ...(own[m.kind] ?? [])];
+  /** @type {[string, string][]} */
+  const probe = m.probe ? [["Number of the probe", m.probe]] : [];
+  return [["View", m.view], ...(own[m.kind] ?? []), ...probe];
 }
 
 /** @type {(m: Message) => void} */

@@ -1,6 +1,7 @@
 package web_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -59,6 +60,7 @@ type step struct {
 
 type message struct {
 	ID, From, To, View, Op int
+	Ops                    []int
 	Kind, Seal             string
 	Granted, Untrusted     bool
 	LogView, Base          int
@@ -226,6 +228,7 @@ func mutantRun(t *testing.T, name string, found *check.Counterexample) run {
 	t.Helper()
 	page, trace, err := verify.CounterexamplePage(found)
 	require.NoError(t, err)
+	found = cmp.Or(found.WithLoop, found)
 	var html strings.Builder
 	require.NoError(t, page.Write(&html, trace))
 	r := run{name: name, data: json.RawMessage(pageData.FindStringSubmatch(html.String())[1])}

@@ -9,6 +9,7 @@
  * @property {string} name such as PrepareOK
  * @property {number} [view]
  * @property {number} [op]
+ * @property {number[]} [ops] those that it asks for
  * @property {string} [part] what tells it from others of its name, such as "seal question"
  */
 /**
@@ -19,12 +20,14 @@
  * @property {number} [peer] the other replica
  * @property {number[]} [replicas] the receivers, the holders or the voters
  * @property {string} [op] as text, because a trace may use all 64 bits
+ * @property {number[]} [ops]
  * @property {number} [view]
  * @property {number} [count]
  * @property {number} [total] that of which count is a part
  * @property {string} [request] its letter
  * @property {string[]} [entries] the names of the log entries from op on
  * @property {string} [word] a role, a reason, a timer, or the text of a command or of a failure
+ * @property {string} [detail] a key of DETAILS
  * @property {Named} [message]
  */
 /** @typedef {{text: string, topic: string, facts: Fact[]}} Sentence */
@@ -39,9 +42,18 @@ const opOf = ({ op }) => (op ? `op ${op}` : "an op");
 /** @type {(fact: Fact) => string} */
 const toPeer = ({ peer }) => (peer === undefined ? "" : ` to r${peer}`);
 
+/** [1, 2, 3, 5] as "ops 1 to 3 and 5". @type {(ops?: number[]) => string} */
+export function opsText(ops = []) {
+  const firsts = ops.filter((op) => !ops.includes(op - 1)),
+    lasts = ops.filter((op) => !ops.includes(op + 1));
+  const ranges = firsts.map((op, i) => (op === lasts[i] ? `${op}` : `${op} to ${lasts[i]}`));
+  return `${ops.length === 1 ? "op" : "ops"} ${new Intl.ListFormat("en").format(ranges)}`;
+}
+
 /** @type {(fact: Fact) => string} */
 function messageOf({ message: m }) {
   const name = m?.part ? `${m.name} (${m.part})` : `${m?.name}`;
+  if (m?.ops) return `${name} for ${opsText(m.ops)}`;
   if (m?.op !== undefined) return `${name} ${m.name === "Commit" ? "up to" : "for"} op ${m.op}`;
   return m?.view === undefined ? name : `${name} for view ${m.view}`;
 }
@@ -84,6 +96,14 @@ const REASONS = {
   wiped: "the replica has lost its disk",
 };
 
+/** What a replica's state adds to a reason that covers several cases. @type {Words} */
+const DETAILS = {
+  earlier: () => "it is of an earlier view",
+  unstarted: (f) => `view ${f.view} has not started`,
+  recovering: () => "a recovering replica does not act as the primary",
+  known: (f) => `it adds nothing to the log that r${f.replica} has in view ${f.view}`,
+};
+
 /** What a replica does with a prepare, by its class in impl/vsr/classify.go. @type {Words} */
 const CLASSES = {
   next: (f) => `accepts ${opOf(f)} as the next of its log`,
@@ -118,7 +138,9 @@ const lookUp = (table, key = "") => (Object.hasOwn(table, key) ? table[key] : un
 function refusalOf(fact) {
   const what = fact.message || fact.request ? "it" : "an input",
     recorded = fact.word && `the recorded reason is "${fact.word}"`;
-  const reason = fact.op ? `op ${fact.op} is already committed` : (lookUp(REASONS, fact.word) ?? recorded);
+  const reason = fact.op
+    ? `op ${fact.op} is already committed`
+    : (lookUp(DETAILS, fact.detail)?.(fact) ?? lookUp(REASONS, fact.word) ?? recorded);
   return reason ? `refuses ${what}: ${reason}` : `refuses ${what}`;
 }
 
@@ -196,6 +218,7 @@ const ACTIONS = {
 const DEEDS = {
   receives: (f) => `receives a ${f.word ? `${f.word} of a ` : ""}${messageOf(f)} from r${f.peer}`,
   sends: (f) => `sends a ${messageOf(f)}${f.replicas ? ` to ${listed(f.replicas)}` : ""}`,
+  sendsEach: (f) => `sends ${listed(f.replicas)} a ${f.message?.name} for each of ${opsText(f.ops)}`,
   silent: () => "sends no message",
   withholds: () => "sends no PrepareOK",
   lacks: (f) => `lacks the body of ${opOf(f)}`,
@@ -249,6 +272,7 @@ const STATEMENTS = {
   acknowledged: (f) =>
     `Op ${f.op} needs ${f.count} acknowledgements, and has ${f.replicas?.length}: ` +
     `from ${listed(f.replicas)}`,
+  uncommitted: (f) => `Op ${f.op} is not committed yet`,
   tie: (f) => `These ${f.count} votes have the same log view and length, so they tie`,
   longestWins: (f) =>
     `These ${f.count} votes have log view ${f.view}, and the longest log wins: ${sharedLogOf(f)}`,

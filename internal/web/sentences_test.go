@@ -16,6 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verify"
 	"github.com/viewstamp/viewstamp/traces/testdata"
 )
@@ -133,6 +134,38 @@ step n=98
 ----
 `
 
+// wordings has, for some sessions, the text of the last step.
+var wordings = map[string]string{
+	"request\nstep n=3": "r0 receives a PrepareOK for op 1 from r1 and commits op 1. " +
+		"Op 1 needs 2 acknowledgements, and has 2: from r0 and r1.",
+	"request\nrequest\nstep n=4\nlose prepare_ok from=r1 to=r0 op=1\n" +
+		"lose prepare_ok from=r2 to=r0 op=1\nstep": "r0 receives a PrepareOK for op 2 from r1. " +
+		"Op 2 needs 2 acknowledgements, and has 2: from r0 and r1. Op 1 is not committed yet.",
+	"cut r0 r1\ncut r0 r2\n" + strings.Repeat("request to=r0\n", 12) + "step n=28": "r0 acts on " +
+		"its retransmission timer and sends r1 and r2 a Prepare for each of ops 1 to 12.",
+	"timeout r1\ncrash r0\nrestart r0\ntimeout r0\n" +
+		"receive request_start_view from=r0 to=r1": "r1 receives a RequestStartView from r0 and " +
+		"refuses it: view 1 has not started. r1 is changing to view 1.",
+	"timeout r1\nstep until=BecomePrimary\nreceive start_view from=r1 to=r2 copy\n" +
+		"receive start_view from=r1 to=r2": "r2 receives a StartView for view 1 from r1 and refuses " +
+		"it: it adds nothing to the log that r2 has in view 1. r2 is a backup of r1 in view 1.",
+	"cut r0 r1\ncut r0 r2\ntimeout r1\nstep until=ReceiveStartView at=r2\nheal\nrequest to=r1\n" +
+		"receive prepare from=r1 to=r0": "r0 receives a Prepare for op 1 from r1 and refuses it: it " +
+		"is of a later view. r0 is the primary of view 0 and sends a RequestStartView to r1.",
+}
+
+func TestThePlaygroundSaysWhatMattersOnce(t *testing.T) {
+	t.Parallel()
+	var runs []run
+	for text := range wordings {
+		runs = append(runs, sessionRun(t, text, "cluster server stepwise\n"+text+"\n----\n"))
+	}
+	for i, told := range tell(t, runs) {
+		text := lists.Join(told[len(told)-1], " ", func(s sentence) string { return s.Text })
+		assert.Equal(t, wordings[runs[i].name], text)
+	}
+}
+
 func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 	t.Parallel()
 	lessons, err := fs.Glob(testdata.Files(), "lessons/*.txt")
@@ -155,6 +188,9 @@ func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 	corrupt := "cluster server stepwise mutant=nack_faulty\nrequest to=r0\nrot r0 op=1\n" +
 		"step\nstep\nstep\nstep\n----\n"
 	runs = append(runs, sessionRun(t, corrupt, corrupt))
+	for text := range wordings {
+		runs = append(runs, sessionRun(t, text, "cluster server stepwise\n"+text+"\n----\n"))
+	}
 	sessions := uint64(200)
 	if testing.Short() {
 		sessions = 25
@@ -176,7 +212,8 @@ func requireTrueStory(t *testing.T, cfg spec.Cfg, found *check.Counterexample) {
 	require.NoError(t, err)
 	var want string
 	for _, f := range page.Failures {
-		if strings.HasPrefix(f.Why, "Only the mutant") {
+		isTold := f.Step < found.States // The story has no steps of a loop.
+		if isTold && strings.HasPrefix(f.Why, "Only the mutant") {
 			want = fmt.Sprintf("%d. only the mutant", f.Step+page.Offset)
 		}
 	}

@@ -4,7 +4,8 @@
 /**
  * @typedef {{id: number, kind: string, from: number, to: number, view: number, op: number,
  *   request?: number, commit?: number, logView?: number, untrusted?: boolean, granted?: boolean,
- *   seal?: string, base?: number, log?: Carried[]}} Message See internal/sim/scenario/content.go.
+ *   seal?: string, probe?: string, ops?: number[], base?: number, log?: Carried[]}} Message
+ *   See internal/sim/scenario/content.go.
  */
 /**
  * @typedef {object} Replica

@@ -33,6 +33,9 @@ type Page struct {
 	// Offset is added to each step's number. It is 1 for a counterexample, whose listing counts
 	// the initial state. The page then highlights the messages that have a part in the violation.
 	Offset int `json:"offset"`
+	// Loop is, for a stall, the number of the events that occur once. The later ones repeat forever.
+	// If there are none, the last state stays forever. Loop is 0 for any other trace.
+	Loop int `json:"loop,omitempty"`
 	// Core is the behaviour of Core that the trace shows, or nil. The page then has its messages, and
 	// infers none. Only the project's own packages set it.
 	Core *corerun.Path `json:"-"`
@@ -144,7 +147,7 @@ func (d *pageData) addMessages(t *traces.Trace) {
 	case d.Core != nil:
 		d.IsCore, judged = true, d.Core.Messages()
 	case d.Offset == 1:
-		judged = counterexampleMessages(t, d.Contents)
+		judged = d.counterexampleMessages(t)
 	default:
 		for _, m := range Messages(t) {
 			d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
@@ -157,7 +160,7 @@ func (d *pageData) addMessages(t *traces.Trace) {
 
 // counterexampleMessages returns the messages of a counterexample of VSR in the form of Core's.
 // Each vote and StartView names its contents, and the same rule blames them.
-func counterexampleMessages(t *traces.Trace, contents []string) []corerun.Message {
+func (p Page) counterexampleMessages(t *traces.Trace) []corerun.Message {
 	var steps []corerun.Effect
 	messages := Messages(t)
 	for _, e := range t.Events {
@@ -172,10 +175,13 @@ func counterexampleMessages(t *traces.Trace, contents []string) []corerun.Messag
 	}
 	all := lists.Map(messages, func(m Message) corerun.Message {
 		if m.Kind == KindDoViewChange || m.Kind == KindStartView {
-			m.Text = strings.TrimSpace(m.Text + " " + contents[m.Sent-1])
+			m.Text = strings.TrimSpace(m.Text + " " + p.Contents[m.Sent-1])
 		}
 		return corerun.Message{From: m.From, To: m.To, Sent: m.Sent, Received: m.Received, Text: m.Text}
 	})
+	if p.Loop > 0 { // A stall follows the last event, whose messages have no part in it.
+		steps = append(steps, corerun.Effect{})
+	}
 	corerun.Blame(all, steps, min(t.Header.RefusedAt, len(steps)))
 	return all
 }

@@ -18,6 +18,10 @@ type content struct {
 	Granted   bool               `json:"granted,omitempty"`
 	// Seal is the part that a StartViewChange has in a seal: question, answer or sealed (R38).
 	Seal string `json:"seal,omitempty"`
+	// Probe is the incarnation in a recovering replica's probe, and in the answer to that probe.
+	Probe string `json:"probe,omitempty"`
+	// Ops are those whose prepares a RequestPrepares asks for.
+	Ops []wire.Op `json:"ops,omitempty"`
 	// Log has the ops above Base.
 	Base wire.Op   `json:"base,omitempty"`
 	Log  []carried `json:"log,omitempty"`
@@ -42,7 +46,13 @@ func contentOf(m wire.Message) content {
 	case *wire.StartViewChange:
 		return content{Seal: sealPartOf(m)}
 	case *wire.StartView:
-		return content{Commit: m.Commit, Base: m.Base.Op, Log: carriedLog(m.Headers)}
+		return content{
+			Commit: m.Commit, Probe: probeOf(m.Incarnation), Base: m.Base.Op, Log: carriedLog(m.Headers),
+		}
+	case *wire.RequestStartView:
+		return content{Probe: probeOf(m.Incarnation)}
+	case *wire.RequestPrepares:
+		return content{Ops: wantedOps(m)}
 	case *wire.DoViewChange:
 		log := carriedLog(m.Headers)
 		for i := range log {
@@ -53,6 +63,22 @@ func contentOf(m wire.Message) content {
 		}
 	}
 	return content{}
+}
+
+func probeOf(incarnation wire.Incarnation) string {
+	if incarnation.IsZero() {
+		return ""
+	}
+	return incarnation.String()
+}
+
+func wantedOps(m *wire.RequestPrepares) (ops []wire.Op) {
+	for i, checksum := range m.Wanted {
+		if checksum != wire.NoPrepare {
+			ops = append(ops, m.FromOp+wire.Op(i))
+		}
+	}
+	return ops
 }
 
 func sealPartOf(m *wire.StartViewChange) string {

@@ -524,9 +524,21 @@ for (const [build, serve] of Object.entries({
       await press("Send request");
       await page.locator("#r0").getByRole("button", { name: /^Corrupt/ }).dispatchEvent("click");
       await idle(page);
-      assert.ok(await stepUntil("r0 commits op 1", 5));
+      assert.ok(await stepUntil("from r1 and commits op 1", 5));
       assert.match(await text("#sentence"), /needs 2 acknowledgements, and has 2: from r0 and r1/);
       await select("#mutant", "");
+    });
+
+    it("shows the number of a probe in its answer, and the ops that a repair asks for", async () => {
+      const fields = [];
+      for (const step of [16, 18]) {
+        await follow(`lesson=5_recovery&at=${step}`);
+        await page.locator("#delivered").dispatchEvent("click");
+        fields.push(/Number of the probe(\w+)/.exec(await text("#dialog dl"))[1]);
+        await key("Escape");
+      }
+      assert.equal(fields[0], fields[1]);
+      assert.match(await text("#sentence"), /sends a RequestPrepares for op 2 to r0/);
     });
 
     it("keeps the keyboard's focus when the last message is dropped", async () => {

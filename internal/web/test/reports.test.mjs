@@ -125,6 +125,33 @@ describe("the trace page", { skip }, () => {
     }
   });
 
+  it("explains a failure of liveness, and draws its loop", async () => {
+    await visit(["check", "--cfg", "live-bug-same_view_sv"]);
+    assert.match(await text("#detail .failure"), /eventually commits.*adopts a StartView.*r2 is a backup/);
+    const shaded = await page.$$eval(".event", (all) => {
+      const { y } = document.querySelector(".loop").getBBox();
+      return all.filter((e) => e.querySelector("rect").getBBox().y >= y).length;
+    });
+    assert.equal(shaded, 8);
+    assert.deepEqual(await texts(".refused .step"), ["17"]);
+    assert.deepEqual(await texts("#heads .starving"), ["✕ r0"]);
+  });
+
+  it("finds lost messages, names a step that it lacks, and fits a low window", async () => {
+    await visit(["check", "--bug", "no_nonce"], "#99");
+    assert.equal(await text("#absent"), "This run has no step 99.");
+    await page.keyboard.press("ArrowUp");
+    assert.equal(await count("#absent"), 0);
+    await page.fill("#search", "lost");
+    assert.match(await text("#found"), /[1-9]\d*$/);
+    await page.setViewportSize({ width: 640, height: 400 });
+    assert.ok((await page.$eval("#scroll", (e) => e.clientHeight)) >= 200);
+    await page.setViewportSize({ width: 390, height: 800 });
+    const link = await page.locator(".sources .link").first().boundingBox();
+    assert.ok(link.width >= 24 && link.height >= 24);
+    await page.setViewportSize({ width: 1280, height: 800 });
+  });
+
   it("has each violation that the terminal prints", async (t) => {
     const spec = mkdtempSync(join(folder, "spec"));
     const definitions = "Init == x = 0\nNext == x' = (x + 1) % 4\nA == x < 1\nB == x < 3";
@@ -153,6 +180,8 @@ describe("the trace page", { skip }, () => {
       assert.deepEqual(await texts("#views .other:not(.failure)"), [
         "In another run: floor = 1 is reached in state 2",
       ]);
+      assert.equal(await text("#detail .goal"), "✓ OpenAtTop is reached");
+      assert.equal(await count(".event.goal.chosen"), 1);
       const failures = await texts("#views .failure");
       assert.equal(failures.length, missed.length / 2);
       for (const title of failures) assert.match(title, /^✕ floor' > floor \+ 1 is not reached/);

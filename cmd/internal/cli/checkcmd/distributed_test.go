@@ -116,7 +116,7 @@ func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
 		"3 INVARIANT Begun":   {cli.StatusFailed, "Begun is violated"},
 		"3 PROPERTY Begun":    {cli.StatusFailed, "Begun is violated"},
 		"3 PROPERTY Stays":    {cli.StatusFailed, "Small is violated in state 3"},
-		"3 INVARIANT Natural": {cli.StatusFailed, "Deadlock is violated in state 4"},
+		"3 INVARIANT Natural": {cli.StatusFailed, "Deadlock is reached in state 4"},
 		"3 INVARIANT Broken":  {cli.StatusFailed, "equality of integer"},
 		"0 INVARIANT Natural": {cli.StatusFailed, "Assumption"},
 

@@ -74,7 +74,10 @@ func (a *answers) addGoals(
 		c.Module, c.Seconds, c.Reproduce = q.cfg.Module, seconds, a.reproduce(q, runner.EngineTLC)
 		a.report.Add(c)
 		if result.Run != nil {
-			page := explain.Page{Title: "A run of " + q.cfg.Module, About: cmp.Or(c.Reason, c.Detail)}
+			page := explain.Page{
+				Title: "A run of " + q.cfg.Module, About: cmp.Or(c.Reason, c.Detail),
+				Goal: cmp.Or(c.Reason, result.Text+" is reached"),
+			}
 			a.showRun(ctx, q, runOf(result.Run), page)
 		} else if c.Status != runner.Passed {
 			unreached = append(unreached, explain.Other{

@@ -195,8 +195,9 @@ func (a *allRuns) addToPage(page *explain.Page, drawn judged) {
 		}
 		lines = append(lines, c.shortest.check.Reason)
 		page.Others = append(page.Others, explain.Other{
-			Title: fmt.Sprintf("Cause %d, in %s: %s", i+1, counted(c.Runs, "run"), c.text()),
-			Text:  strings.Join(append(lines, c.shortest.result.Details...), "\n"),
+			Title:     fmt.Sprintf("Cause %d, in %s: %s", i+1, counted(c.Runs, "run"), c.text()),
+			Text:      strings.Join(append(lines, c.shortest.result.Details...), "\n"),
+			IsFailure: c.Status == runner.Failed,
 		})
 	}
 	verdicts := fmt.Sprintf("%d failed, %d passed", failed, a.passed)

@@ -58,6 +58,7 @@ func TestSeveralRunsAreReportedByCause(t *testing.T) {
 	} {
 		assert.True(t, strings.Contains(drawn, want), want) //nolint:testifylint // It is long.
 	}
+	assert.Equal(t, 4, strings.Count(drawn, `"isFailure":true`), "the undecided cause is not red")
 	_, longer := conformRuns(t, "--html "+page, 30, stockRuns...)
 	assert.Equal(t, strings.Count(text, "\n"), strings.Count(longer, "\n"), longer)
 }

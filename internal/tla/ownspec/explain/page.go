@@ -15,6 +15,8 @@ type Page struct {
 	Title, About string
 	// Failure is the title of the mark on the last step. It is empty for none.
 	Failure string
+	// Goal is the title of the mark on a last step that reaches a goal. It is empty for none.
+	Goal string
 	// Rejected lists the lines of a log that cannot follow the last step.
 	Rejected []Rejection
 	// Others are the findings in other runs, which belong to no step of this one.
@@ -108,7 +110,7 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	return web.WriteTracePage(w, p.Title, about, map[string]any{
 		"lanes": d.lanes, "replicas": len(d.lanes), "founders": len(d.lanes), "offset": offset,
 		"groups": []string{"0"}, "fields": []string{}, "events": d.events, "messages": d.messages,
-		"failures": d.failures, "others": p.Others, "references": map[string]any{},
+		"failures": d.failures, "goal": p.Goal, "others": p.Others, "references": map[string]any{},
 		"run": map[string]any{
 			"steps": d.steps, "sources": d.sources, "loop": loop, "rows": d.rows,
 		},

@@ -52,7 +52,7 @@ var failures = [][2]string{
 	{pasted("00 10 11 21 22"), "the file lacks the variables door, as with an ALIAS"},
 	// Several paths fit each of these files. The first path has an open door. It is harmless, or it
 	// cannot enter after the door has swung, or its loop is unfair.
-	{pasted("00"), "Deadlock is violated in state 1"},
+	{pasted("00"), "Deadlock is reached in state 1"},
 	{pasted("00 10 10 20 21 22"), "Alone is violated in state 6"},
 	{pasted("00 10") + "Stuttering", "Served is violated in state 2"},
 	{pasted("00open 01open 01shut") + "Back to state 2", "Served is violated in state 3\n"},

@@ -145,7 +145,7 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 	allowed := strings.Fields(`
 		impl/vsr impl/wire replicate traces internal/engine internal/members internal/storage
 		internal/storage/advice internal/storage/checkpoint internal/storage/datadir
-		internal/storage/memberlist internal/storage/overlay
+		internal/storage/marker internal/storage/memberlist internal/storage/overlay
 		internal/storage/segment internal/storage/statefile internal/storage/superblock
 		internal/storage/wal internal/storage/witness internal/util/buffers internal/util/combine
 		internal/util/input internal/util/lazy internal/util/lists internal/util/socket

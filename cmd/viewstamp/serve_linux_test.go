@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -37,10 +38,10 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 	server.AwaitLog("reloading certificates")
 
 	var table string
-	spawn.Eventually(t, "the node is ready", func() bool {
+	spawn.Eventually(t, "the node is ready, and has its feature level", func() bool {
 		status, stdout, _ := program.Do(t, "status", free[2])
 		table = stdout
-		return status == cli.StatusPassed
+		return status == cli.StatusPassed && !strings.Contains(stdout, "feature level 7 waits")
 	})
 	assert.Regexp(t, `^NODE .* RELEASE\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB +after .*\n$`,
 		table)

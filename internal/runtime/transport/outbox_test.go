@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -87,15 +88,17 @@ func TestACongestedLinkWritesShortSlices(t *testing.T) {
 
 func TestALargeFrameThatStillWaitsIsNotQueuedAgain(t *testing.T) {
 	t.Parallel()
-	var o outbox
-	o.push(frameOfSize(1<<20, 1))
-	o.take(nil, true)
-	assert.True(t, o.repeats(frameOfSize(1<<20, 1)))
-	assert.False(t, o.repeats(frameOfSize(1<<20, 2)))
-	for len(o.frames) > 0 {
+	synctest.Test(t, func(t *testing.T) { // On a busy machine the first copy would become overdue.
+		var o outbox
+		o.push(frameOfSize(1<<20, 1))
 		o.take(nil, true)
-	}
-	assert.False(t, o.repeats(frameOfSize(1<<20, 1)), "the first copy may have been dropped")
+		assert.True(t, o.repeats(frameOfSize(1<<20, 1)))
+		assert.False(t, o.repeats(frameOfSize(1<<20, 2)))
+		for len(o.frames) > 0 {
+			o.take(nil, true)
+		}
+		assert.False(t, o.repeats(frameOfSize(1<<20, 1)), "the first copy may have been dropped")
+	})
 }
 
 func TestImpossiblePiecesAreRefused(t *testing.T) {

@@ -65,7 +65,8 @@ func historyWithTimeouts(random *rand.Rand, operations int) *lin.History {
 	value := func() lin.Value { return lin.Text(strconv.Itoa(random.IntN(timeoutsValues))) }
 	add := func(o lin.Operation, duration int64) {
 		o.Client = len(h.Operations)
-		if o.Call = int64(o.Client); o.Open {
+		o.Call = int64(o.Client)
+		if o.Open {
 			o.Output = lin.Output{}
 		} else {
 			o.Return = o.Call + duration
@@ -82,11 +83,13 @@ func historyWithTimeouts(random *rand.Rand, operations int) *lin.History {
 			o = lin.Operation{Kind: lin.Write, Input: lin.Input{Value: next}}
 		case 1:
 			o = lin.Operation{Kind: lin.CAS, Input: lin.Input{From: value(), To: value()}}
-			if o.Output.OK = held == o.Input.From; o.Output.OK {
+			o.Output.OK = held == o.Input.From
+			if o.Output.OK {
 				next = o.Input.To
 			}
 		}
-		if o.Open = o.Kind != lin.Read && random.IntN(timeoutsOneIn) == 0; o.Open {
+		o.Open = o.Kind != lin.Read && random.IntN(timeoutsOneIn) == 0
+		if o.Open {
 			pending++
 		}
 		if !o.Open || random.IntN(2) == 0 {

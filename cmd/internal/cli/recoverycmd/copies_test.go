@@ -85,7 +85,8 @@ func TestTwoDeclaredCopiesOfThreeStayHeldUntilTheJobRebuildsThem(t *testing.T) {
 	require.NoError(t, os.RemoveAll(dataOn(volumes, 0)))
 	require.NoError(t, os.Rename(c.dirs[0], dataOn(volumes, 0)))
 	for i := range 3 {
-		if c.dirs[i] = dataOn(volumes, i); i > 0 {
+		c.dirs[i] = dataOn(volumes, i)
+		if i > 0 {
 			c.must("declare-copy", c.dirs[i])
 		}
 		c.start(i, c.program)

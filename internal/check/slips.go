@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/account"
@@ -36,65 +36,46 @@ type clash struct {
 	text string
 	// later is the conjunct that TLC evaluates second, which is the one that can be false.
 	later sany.Place
-	// guards has the conjuncts up to the last one before later that tests only the current state.
-	guards []sany.Place
-	// isReached says that TLC's counters show an attempt beyond those guards.
-	isReached bool
 }
 
-// isMissedBy reports whether the search has got as far as the clash, and the attempts in a
-// sample of its states have not.
-func (c clash) isMissedBy(attempts explain.Furthest) bool {
-	hasStopped := func(guard sany.Place) bool {
-		return slices.ContainsFunc(attempts.Places, guard.Contains)
-	}
-	return c.isReached && attempts.IsSampled && slices.ContainsFunc(c.guards, hasStopped)
-}
+// Surveyor tries actions in every reachable state, as [stepper.Stepper.NeverHeld] does.
+type Surveyor func(actions []stepper.Target) (neverHeld map[string][]sany.Place, err error)
 
-// Attempter tries actions in the states of a search that has found so many distinct ones. It
-// returns their furthest attempts, by their names.
-type Attempter func(actions []explain.Action, distinct int) (map[string]explain.Furthest, error)
-
-// accountForUntaken enters the actions that a whole search has never taken. attempt may be nil.
-func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, attempt Attempter) {
+// accountForUntaken enters the actions that a whole search has never taken. survey may be nil.
+func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, survey Surveyor) {
 	slips := e.slipsIn(untaken)
-	var clashing []explain.Action
+	var clashing []stepper.Target
 	for _, name := range untaken {
 		if s := slips[name]; s.missing == "" && len(s.clashes) > 0 {
-			action := explain.Action{Name: name}
+			action := stepper.Target{Name: name}
 			if s.branch != nil {
 				action.Branch = new(s.branch.Place())
 			}
 			clashing = append(clashing, action)
 		}
 	}
-	var attempts map[string]explain.Furthest
+	var neverHeld map[string][]sany.Place
 	err := errors.New("there is no evaluator")
-	if len(clashing) > 0 && attempt != nil {
-		attempts, err = attempt(clashing, e.run.Distinct)
+	if len(clashing) > 0 && survey != nil {
+		neverHeld, err = survey(clashing)
 	}
 	for _, name := range untaken {
 		part, s := l.Enter(account.KindAction, name, ""), slips[name]
-		furthest, isTried := attempts[name]
 		failed := slices.IndexFunc(s.clashes, func(c clash) bool {
-			return slices.Contains(furthest.Places, c.later)
+			return slices.Contains(neverHeld[name], c.later)
 		})
-		missed := slices.IndexFunc(s.clashes, func(c clash) bool { return c.isMissedBy(furthest) })
 		switch {
 		case s.missing != "":
 			part.Leave("never taken, and " + s.missing)
 		case len(s.clashes) == 0:
 			part.Excuse(neverTaken)
-		case failed >= 0:
-			part.Leave("never taken, and " + s.clashes[failed].text + "; remove one of the two")
-		case missed >= 0:
-			part.Leave("never taken although its guards held, and " + s.clashes[missed].text +
-				"; remove one of the two")
-		case !isTried && err != nil:
+		case err != nil:
 			part.Leave(fmt.Sprintf("never taken, and %s; it is not known whether the action fails "+
 				"there: %.300s", s.clashes[0].text, runner.OneLine(err.Error())))
+		case failed >= 0:
+			part.Leave("never taken, and " + s.clashes[failed].text + "; remove one of the two")
 		default:
-			part.Excuse(strings.TrimSuffix("never taken; "+s.clashes[0].text+"; "+furthest.Reason, "; "))
+			part.Excuse("never taken; " + s.clashes[0].text)
 		}
 	}
 }
@@ -192,10 +173,7 @@ func (f *slipFinder) judge(action string, v visit, branch *sany.Node) {
 	for branch != nil && (branch.Tag() == "LetInNode" || branch.Tag() == "LabelNode") {
 		branch = branch.Body()
 	}
-	isEvaluated := func(x *sany.Node) bool {
-		return f.run.Counted.HasEvaluated(action, v.formula.Place(), x.Place())
-	}
-	found := slip{clashes: f.clashesAmong(conjuncts, isEvaluated), branch: branch}
+	found := slip{clashes: f.clashesAmong(conjuncts), branch: branch}
 	if v.isWholeStep {
 		found.missing = f.withoutValue(v.formula)
 	}
@@ -233,9 +211,7 @@ func (f *slipFinder) isFalse(x *sany.Node) bool {
 }
 
 // clashesAmong returns the clashes of some conjuncts, which are in the order of their evaluation.
-func (f *slipFinder) clashesAmong(
-	conjuncts []*sany.Node, isEvaluated func(*sany.Node) bool,
-) (clashes []clash) {
+func (f *slipFinder) clashesAmong(conjuncts []*sany.Node) (clashes []clash) {
 	for i, keeping := range conjuncts {
 		if f.tree.Operator(keeping).Standard() != "UNCHANGED" {
 			continue
@@ -245,15 +221,7 @@ func (f *slipFinder) clashesAmong(
 			if variable := f.assignedBy(x); slices.Contains(kept, variable) {
 				text := fmt.Sprintf("%s is assigned at %s, and is UNCHANGED at %s", variable.Name(),
 					x.Where(), keeping.Where())
-				guards := conjuncts[:max(i, j)]
-				for len(guards) > 0 && f.speaksOfNextState(guards[len(guards)-1]) {
-					guards = guards[:len(guards)-1]
-				}
-				clashes = append(clashes, clash{
-					text: text, later: conjuncts[max(i, j)].Place(),
-					guards:    lists.Map(guards, (*sany.Node).Place),
-					isReached: slices.ContainsFunc(conjuncts[len(guards):], isEvaluated),
-				})
+				clashes = append(clashes, clash{text, conjuncts[max(i, j)].Place()})
 			}
 		}
 	}

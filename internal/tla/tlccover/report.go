@@ -2,7 +2,6 @@ package tlccover
 
 import (
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -25,15 +24,10 @@ type Action struct {
 	Counts []Count
 }
 
-// HasEvaluated reports whether the counts show that an action has evaluated a part of a conjunct.
-// The action has a label and a formula. TLC may count it within a larger action, and the count of a
-// helper may then be another caller's. TLC counts no failed UNCHANGED of a tuple, and no constant.
-func (r Report) HasEvaluated(label string, formula, conjunct sany.Place) bool {
-	isWithin := func(c Count) bool { return c.N > 0 && conjunct.Contains(c.Place) }
-	return slices.ContainsFunc(r, func(a *Action) bool {
-		isOwn := a.Label() == label || formula.Contains(conjunct)
-		return isOwn && slices.ContainsFunc(a.Counts, isWithin)
-	})
+func contains(p, q sany.Place) bool {
+	return p.Module == q.Module &&
+		(p.Line < q.Line || p.Line == q.Line && p.Column <= q.Column) &&
+		(p.LastLine > q.LastLine || p.LastLine == q.LastLine && p.LastColumn >= q.LastColumn)
 }
 
 // Count is TLC's count for one expression.

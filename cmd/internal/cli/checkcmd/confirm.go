@@ -13,9 +13,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
-// confirmingLimit stands for no limit. The verdict depends on the confirmation of a loop, so only
-// --time may end it.
-const confirmingLimit = 365 * 24 * time.Hour
+// verdictLimit stands for no limit. If the verdict depends on the evaluator, as for the
+// confirmation of a loop, only --time may end its work.
+const verdictLimit = 365 * 24 * time.Hour
 
 // search has TLC check a cfg. An older TLC reports loops that violate nothing if a part of a
 // temporal formula is a constant, and each TLC can under a SYMMETRY. Such an outcome becomes
@@ -55,7 +55,7 @@ func (a *answers) doubtLoop(ctx context.Context, q question, found *tlc.Outcome)
 	if run.Loop == 0 {
 		return ""
 	}
-	evaluator, err := a.startEvaluator(ctx, q, false, confirmingLimit)
+	evaluator, err := a.startEvaluator(ctx, a.specOf(q), false, verdictLimit)
 	if err != nil {
 		return ""
 	}

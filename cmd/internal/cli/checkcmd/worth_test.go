@@ -57,6 +57,7 @@ func TestASlipThatDisablesAnActionIsUndecided(t *testing.T) {
 func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 	t.Parallel()
 	const inline = "floor is assigned at Inline.tla:7, and is UNCHANGED at Inline.tla:7"
+	const wrap = "laps is assigned at Laps.tla:8, and is UNCHANGED at Laps.tla:8"
 	for line, want := range map[string]report{
 		"recorded --cfg Recorded": {
 			cli.StatusPassed, "at Recorded.tla:5, and is UNCHANGED at Lamp.tla:7", "remove",
@@ -65,9 +66,15 @@ func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 		"recorded --cfg Inline":              {cli.StatusUndecided, inline + "; remove", "not known"},
 		"recorded --cfg Inline --set From=3": {cli.StatusPassed, inline, "remove"},
 
-		// The walks that sample this graph end before the guard of Wrap holds.
-		"deep":                    {cli.StatusUndecided, "its guards held, and laps is", "sampled"},
-		"deep --set WrapAt=20000": {cli.StatusPassed, "Wrap: never taken; laps is assigned", "held"},
+		// Each of these graphs has 10,501 states, and the guard of Wrap holds at most in the last one.
+		"deep --cfg Laps":                    {cli.StatusUndecided, wrap + "; remove", "not known"},
+		"deep --cfg Laps --set WrapAt=20000": {cli.StatusPassed, wrap, "remove"},
+		"deep --cfg Laps --set Lap=0":        {cli.StatusPassed, wrap, "remove"},
+
+		// Without its view or its constraint, this graph is infinite.
+		"deep --cfg Laps_view":                 {cli.StatusUndecided, wrap + "; remove", "not known"},
+		"deep --cfg Laps_level":                {cli.StatusUndecided, wrap + "; remove", "not known"},
+		"deep --cfg Laps_level --set WrapAt=9": {cli.StatusPassed, wrap, "remove"},
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()

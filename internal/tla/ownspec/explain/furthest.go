@@ -18,87 +18,41 @@ const (
 	triedStatesMax, triedStatesMin, attemptsMax = 1000, 100, 4000
 	// trialSteps is the length of the walks that choose those states in a larger graph.
 	trialSteps = 100
-	// verdictEffort multiplies the number of states if a verdict depends on the attempts.
-	verdictEffort = 10
 )
-
-// Action is an action that a search has never taken.
-type Action struct {
-	Name string
-	// Branch is the formula of an action that is only a part of a definition, and otherwise nil.
-	Branch *stepper.Place
-}
-
-// Furthest is what has stopped an action where it got furthest. It is empty if no guard was false.
-type Furthest struct {
-	// Reason is a clause for a report. It is empty for a branch.
-	Reason string
-	// Places has the false formulas.
-	Places []stepper.Place
-	// IsSampled says that the action was tried in only some of the reachable states.
-	IsSampled bool
-}
 
 // FurthestGuards says of each of some actions what has stopped it where it got furthest. distinct
 // is the number of reachable states. It leaves out an action without a name or without a false
 // guard. spec needs an outline. After an error, the result has the actions so far.
 func FurthestGuards(
-	spec *stepper.Stepper, names []string, distinct int,
+	spec *stepper.Stepper, actions []string, distinct int,
 ) (map[string]string, error) {
-	var actions []Action
-	for _, name := range names {
-		if _, isNamed := spec.Actions[name]; isNamed {
-			actions = append(actions, Action{Name: name})
-		}
-	}
-	attempts, err := attemptEach(spec, actions, distinct, 1)
+	actions = lists.Filter(actions, func(action string) bool {
+		_, isNamed := spec.Actions[action]
+		return isNamed
+	})
 	reasons := map[string]string{}
-	for _, action := range actions {
-		reasons[action.Name] = attempts[action.Name].Reason
-	}
-	return reasons, err
-}
-
-// FurthestAttempts is [FurthestGuards] for a verdict, so it tries more states.
-func FurthestAttempts(
-	spec *stepper.Stepper, actions []Action, distinct int,
-) (map[string]Furthest, error) {
-	return attemptEach(spec, actions, distinct, verdictEffort)
-}
-
-// attemptEach returns the attempts by the names of their actions. effort multiplies the states.
-func attemptEach(
-	spec *stepper.Stepper, actions []Action, distinct, effort int,
-) (map[string]Furthest, error) {
 	if len(actions) == 0 {
-		return nil, nil
+		return reasons, nil
 	}
-	limit := effort * min(max(attemptsMax/len(actions), triedStatesMin), triedStatesMax)
+	limit := min(max(attemptsMax/len(actions), triedStatesMin), triedStatesMax)
 	states, isWhole, err := statesToTry(spec, limit, distinct <= limit)
 	if err != nil {
-		return nil, err
+		return reasons, err
 	}
 	where := fmt.Sprintf("among %d sampled states, it got furthest where", len(states))
 	if isWhole {
 		where = "it got furthest where"
 	}
-	attempts := map[string]Furthest{}
 	for _, action := range actions {
-		call := steplog.Call{Action: action.Name}
-		if action.Branch != nil {
-			call = stepper.CallOfBranch(*action.Branch)
-		}
-		furthest, places, err := furthestAttempt(spec, call, states)
+		call := steplog.Call{Action: action}
+		furthest, err := furthestAttempt(spec, call, states)
 		if err != nil {
-			return attempts, err
+			return reasons, err
+		} else if len(furthest.Causes) > 0 {
+			reasons[action] = where + " " + (&explainer{spec: spec}).guard(call, furthest).Reason
 		}
-		attempt := Furthest{Places: places, IsSampled: !isWhole}
-		if len(furthest.Causes) > 0 && action.Branch == nil {
-			attempt.Reason = where + " " + (&explainer{spec: spec}).guard(call, furthest).Reason
-		}
-		attempts[action.Name] = attempt
 	}
-	return attempts, nil
+	return reasons, nil
 }
 
 // statesToTry returns about limit states. It searches a small graph breadth first, and walks in any
@@ -125,27 +79,18 @@ func statesToTry(
 }
 
 // furthestAttempt returns the last of the obstacles that came furthest, since a later state shows
-// more than an initial one. places has the false formulas of all of them. It returns neither if the
-// call is possible in some state.
+// more than an initial one. It returns none if the call is possible in some state.
 func furthestAttempt(
 	spec *stepper.Stepper, call steplog.Call, states []stepper.State,
-) (furthest stepper.Obstacle, places []stepper.Place, err error) {
+) (furthest stepper.Obstacle, err error) {
 	query := stepper.Query{Call: call, Explain: true, InTLA: true, IgnoreInvariants: true}
 	for _, state := range states {
 		answer, err := spec.Steps(state, query)
 		if err != nil || len(answer.Steps) > 0 {
-			return stepper.Obstacle{}, nil, err
-		}
-		order := answer.Obstacle.Compare(furthest)
-		if order > 0 {
-			places = nil
-		}
-		if order >= 0 {
+			return stepper.Obstacle{}, err
+		} else if answer.Obstacle.Compare(furthest) >= 0 {
 			furthest = answer.Obstacle
-			for _, cause := range furthest.Causes {
-				places = append(places, cause.Place)
-			}
 		}
 	}
-	return furthest, lists.Unique(places), nil
+	return furthest, nil
 }

@@ -26,6 +26,8 @@
 // formulas on it, and Lapse.java finds their false part. Untaken.java finds the actions that the
 // loop leaves undone, and Fairness.java why it may. Act.java tells one action from another.
 //
+// Survey.java tries actions in every reachable state, and finds their formulas that never hold.
+//
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.
 package stepper

@@ -41,6 +41,8 @@ type Spec struct {
 	// IsShort says that the evaluator will work for less than about a minute. Java's optimizing
 	// compiler then costs more than it saves.
 	IsShort bool
+	// IsReduced keeps the SYMMETRY and the VIEW of the cfg. Only [Stepper.NeverHeld] may then be asked.
+	IsReduced bool
 }
 
 // Load reads the files of a specification.
@@ -127,12 +129,14 @@ func (s *Spec) Translate(ctx context.Context, tools *tlc.Tools) (err error) {
 // stepConfig returns the cfg without what concerns a whole search. Symmetry and a view would also
 // give one fingerprint to different states. Claims.java reads the properties itself.
 func (s *Spec) stepConfig() tlccfg.Config {
-	config := s.Config
+	config, kept := s.Config, []string{
+		"CONSTANT", "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant, "CONSTRAINT", "ACTION_CONSTRAINT",
+	}
+	if s.IsReduced {
+		kept = append(kept, "SYMMETRY", "VIEW")
+	}
 	for _, section := range s.Config.Sections {
-		if !slices.Contains([]string{
-			"CONSTANT", "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant, "CONSTRAINT",
-			"ACTION_CONSTRAINT",
-		}, section.Keyword) {
+		if !slices.Contains(kept, section.Keyword) {
 			config = config.Without(section.Keyword)
 		}
 	}

@@ -2,7 +2,7 @@ package tlc2.tool.impl;
 
 import tla2sany.semantic.SemanticNode;
 
-/** A target that is the place of a formula, and not the name of an action. See branch.go. */
+/** A target that is the place of a formula, and not the name of an action. See survey.go. */
 final class Branch {
   private Branch() {}
 

@@ -129,8 +129,9 @@ func (f Folder) instantiated(user, name string) string {
 	return ""
 }
 
-// anyAlgorithm also matches an algorithm after other text, which the translator reads too.
-var anyAlgorithm = regexp.MustCompile(algorithmStart.String() + `|--(fair\s+)?algorithm\s+\w+\s*` +
+// anyAlgorithm matches the head of an algorithm wherever it stands, as the translator does. In a
+// sentence about an algorithm, no brace or declaration follows the name.
+var anyAlgorithm = regexp.MustCompile(`--(fair\s+)?algorithm\s+\w+\b(\s|\\\*.*\n|\(\*(?s:.*?)\*\))*` +
 	`(\{|(variables?|define|macro|procedure|fair|process|begin)\b)`)
 
 // AlgorithmLines returns the line at which each algorithm before the end of a module begins.
@@ -140,8 +141,7 @@ func (f Folder) AlgorithmLines(module string) (lines []int) {
 		text = text[:end]
 	}
 	for _, at := range anyAlgorithm.FindAllIndex(text, -1) {
-		dashes := at[0] + bytes.Index(text[at[0]:], []byte("--"))
-		lines = append(lines, 1+bytes.Count(text[:dashes], []byte("\n")))
+		lines = append(lines, 1+bytes.Count(text[:at[0]], []byte("\n")))
 	}
 	return lines
 }

@@ -165,6 +165,7 @@ func TestAnAlgorithmIsTranslatedOnlyIfItIsMeant(t *testing.T) {
 		"sketch-beside --cfg Bare":   {passed, "4 states", ""},
 		"sketch-beside --cfg Silent": {passed, "1 state", ""},
 		"two-algorithms":             {cli.StatusUsage, "P.tla:4: found a second PlusCal algorithm", ""},
+		"one-algorithm":              {failed, "Small is violated", "second"},
 		"spin --cfg Spin":            {cli.StatusUndecided, "add PROPERTY Termination", ""},
 		"spin --cfg Spin_ends":       {failed, "Termination is violated", "add PROPERTY"},
 	})

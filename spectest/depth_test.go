@@ -138,3 +138,23 @@ Next == Crash \/ \E op \in 0..20 : Commit(op)`), func() spectest.Driver {
 	assert.True(t, hasPassed, text)
 	assert.GreaterOrEqual(t, most, 6)
 }
+
+func TestAWalkPrefersTheStepsThatNoBehaviourHasTaken(t *testing.T) {
+	t.Parallel()
+	needTLC(t)
+	// The graph has 144 steps. An even walk of 100 inputs would take about 75 of them.
+	taken := map[[2]int]bool{}
+	hasPassed, text := outcome(t, module(t, `
+VARIABLE last
+Init == last = 0
+Put(value) == last' = value
+Next == \E value \in 0..11 : Put(value)`), func() spectest.Driver {
+		var s struct{ Last int }
+		return driverOf(&s, map[string]any{"Put": func(value int) {
+			taken[[2]int{s.Last, value}] = true
+			s.Last = value
+		}})
+	}, spectest.Options{Steps: 1, Length: 100})
+	assert.True(t, hasPassed, text)
+	assert.GreaterOrEqual(t, len(taken), 95)
+}

@@ -52,6 +52,9 @@ const (
 	openingShare = 8
 	// stutterPenalty makes a walk take a step that changes nothing so many times less often.
 	stutterPenalty = 8
+	// repeatPenalty does the same for a step that some behaviour has taken. It outweighs the weights
+	// of the actions, which would otherwise keep a walk in the few states that they lead to.
+	repeatPenalty = 64
 )
 
 // place is a part of an action's arguments, such as the field kind of the first one.
@@ -137,27 +140,34 @@ func (w *walk) next(state stepper.State, length int) (*edge, error) {
 	} else if state == stepper.NoState {
 		return edges[w.random.IntN(len(edges))], nil
 	}
-	changing := map[string]bool{}
+	weights := map[string]float64{}
 	for _, e := range edges {
-		changing[e.Action] = changing[e.Action] || e.to != e.from
+		weights[e.Action] = max(weights[e.Action], e.weight())
 	}
 	actions := lists.Unique(lists.Map(edges, func(e *edge) string { return e.Action }))
-	if !w.isLive && !slices.ContainsFunc(actions, func(a string) bool { return changing[a] }) {
+	if !w.isLive && !slices.ContainsFunc(edges, (*edge).isChanging) {
 		w.steps = 0 // A file would only repeat its last state.
 	}
 	action := weighted(w, actions, func(action string) float64 {
-		return w.actions[action] * penalty(changing[action])
+		return w.actions[action] * weights[action]
 	})
 	picked := w.pickArguments(lists.Filter(edges, func(e *edge) bool { return e.Action == action }))
 	w.openings[action]--
 	return picked, nil
 }
 
-func penalty(isChanging bool) float64 {
-	if isChanging {
-		return 1
+func (e *edge) isChanging() bool { return e.to != e.from }
+
+// weight is the factor by which a walk prefers an edge, whatever its action and its values.
+func (e *edge) weight() float64 {
+	weight := 1.0
+	if !e.isChanging() {
+		weight /= stutterPenalty
 	}
-	return 1.0 / stutterPenalty
+	if e.isTried {
+		weight /= repeatPenalty
+	}
+	return weight
 }
 
 // weighted picks an item. Each draws a waiting time at its own rate, and the earliest one wins.
@@ -184,19 +194,20 @@ func (w *walk) pickArguments(edges []*edge) *edge {
 		picked := w.pickValue(at, edges)
 		edges = lists.Filter(edges, func(e *edge) bool { return e.argumentAt(at) == picked })
 	}
-	return weighted(w, edges, func(e *edge) float64 { return penalty(e.to != e.from) })
+	return weighted(w, edges, (*edge).weight)
 }
 
 // pickValue picks one of the values that some edges have in a place.
 func (w *walk) pickValue(at place, edges []*edge) argument {
 	var values []argument
-	changing := map[argument]bool{}
+	changing, weights := map[argument]bool{}, map[argument]float64{}
 	for _, e := range edges {
 		value := e.argumentAt(at)
 		if _, isKnown := changing[value]; !isKnown {
 			values = append(values, value)
 		}
-		changing[value] = changing[value] || e.to != e.from
+		changing[value] = changing[value] || e.isChanging()
+		weights[value] = max(weights[value], e.weight())
 	}
 	if len(values) == 1 {
 		return values[0]
@@ -214,7 +225,7 @@ func (w *walk) pickValue(at place, edges []*edge) argument {
 		if w.values[value] == 0 {
 			w.values[value] = w.draw(valuesKept)
 		}
-		return w.values[value] * penalty(changing[value])
+		return w.values[value] * weights[value]
 	})
 }
 

@@ -129,6 +129,26 @@ func TestNodeMovesToAnotherAddress(t *testing.T) {
 	assert.EqualValues(t, 1, c.list().Epoch, "an address is no change of members")
 }
 
+// The founder's list of replicas keeps its first address, at which nothing listens any more.
+func TestTheConfigurationDoesNotUndoAFoundersSecondMove(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t).formatAll(3)
+	p, moves := c.nodes[0], c.freeAddresses(2)
+	for _, address := range moves {
+		c.must("member", "address", "0", "--mesh", address)
+		spawn.Eventually(c.t, "the node has stored its new address", func() bool {
+			_, out, _ := c.execute("status", "--json", p.admin)
+			return strings.Contains(out, address)
+		})
+		p.Kill()
+		p.settings = []string{"listen.mesh=" + address}
+		c.start(p)
+		p.AwaitLog("listed=" + address + " configured=" + p.Mesh)
+		c.ready()
+	}
+	assert.Equal(t, moves[1], c.list().Members[0].Mesh)
+}
+
 func TestNodeLearnsOfAMoveThatWasAnnouncedWhileItWasDown(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).format()

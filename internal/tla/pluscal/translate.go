@@ -81,7 +81,7 @@ func translate(
 	if lines := f.AlgorithmLines(module); len(lines) > 1 {
 		return f, &tlc.RunError{Module: root, BadInput: true, Message: fmt.Sprintf("%s.tla:%d: found a "+
 			"second PlusCal algorithm, but the translator reads only that of line %d, even in a line "+
-			"comment; delete one of the two", module, lines[1], lines[0])}
+			"comment or a sentence; delete or reword one of the two", module, lines[1], lines[0])}
 	}
 	own := f.Modules[module+".tla"]
 	translated, err := tools.TranslateWithOrigins(ctx, module, own)

@@ -129,19 +129,30 @@ func (f Folder) instantiated(user, name string) string {
 	return ""
 }
 
-// anyAlgorithm matches the head of an algorithm wherever it stands, as the translator does. In a
-// sentence about an algorithm, no brace or declaration follows the name.
-var anyAlgorithm = regexp.MustCompile(`--(fair\s+)?algorithm\s+\w+\b(\s|\\\*.*\n|\(\*(?s:.*?)\*\))*` +
-	`(\{|(variables?|define|macro|procedure|fair|process|begin)\b)`)
+// gap is what may stand between the first words of an algorithm: spaces and whole comments. The
+// lines of an algorithm may each be a line comment, so the sign of one may also stand alone.
+const gap = `(?:\s|\\\*|\\\*.*\n|\(\*(?:[^*]|\*+[^*)])*\*+\))`
 
-// AlgorithmLines returns the line at which each algorithm before the end of a module begins.
+var (
+	// algorithmHead matches the first words wherever they stand, as the translator does.
+	algorithmHead = regexp.MustCompile(`--(?:fair` + gap + `+)?algorithm\b`)
+	// algorithmBody matches what follows those words in an algorithm of either syntax, and not in a
+	// sentence about one.
+	algorithmBody = regexp.MustCompile(`\A` + gap + `+\w+` + gap + `*\{|\bend\s+algorithm\b`)
+)
+
+// AlgorithmLines returns the line at which each algorithm before the end of a module begins. The
+// first head always counts, because the translator begins there whatever follows.
 func (f Folder) AlgorithmLines(module string) (lines []int) {
 	text := f.Modules[module+".tla"]
 	if end, hasEnd := endOfModule(text); hasEnd {
 		text = text[:end]
 	}
-	for _, at := range anyAlgorithm.FindAllIndex(text, -1) {
-		lines = append(lines, 1+bytes.Count(text[:at[0]], []byte("\n")))
+	afterHeads := algorithmHead.Split(string(text), -1)[1:]
+	for i, head := range algorithmHead.FindAllIndex(text, -1) {
+		if i == 0 || algorithmBody.MatchString(afterHeads[i]) {
+			lines = append(lines, 1+bytes.Count(text[:head[0]], []byte("\n")))
+		}
 	}
 	return lines
 }

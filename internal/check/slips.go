@@ -38,8 +38,8 @@ type clash struct {
 	later sany.Place
 }
 
-// Surveyor tries actions in every reachable state, as [stepper.Stepper.NeverHeld] does.
-type Surveyor func(actions []stepper.Target) (neverHeld map[string][]sany.Place, err error)
+// Surveyor tries actions in every reachable state, as [stepper.Stepper.Survey] does.
+type Surveyor func(actions []stepper.Target) (failures map[string][]sany.Place, err error)
 
 // accountForUntaken enters the actions that a whole search has never taken. survey may be nil.
 func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, survey Surveyor) {
@@ -48,21 +48,22 @@ func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, survey 
 	for _, name := range untaken {
 		if s := slips[name]; s.missing == "" && len(s.clashes) > 0 {
 			action := stepper.Target{Name: name}
+			action.Suspects = lists.Map(s.clashes, func(c clash) sany.Place { return c.later })
 			if s.branch != nil {
 				action.Branch = new(s.branch.Place())
 			}
 			clashing = append(clashing, action)
 		}
 	}
-	var neverHeld map[string][]sany.Place
+	var failures map[string][]sany.Place
 	err := errors.New("there is no evaluator")
 	if len(clashing) > 0 && survey != nil {
-		neverHeld, err = survey(clashing)
+		failures, err = survey(clashing)
 	}
 	for _, name := range untaken {
 		part, s := l.Enter(account.KindAction, name, ""), slips[name]
 		failed := slices.IndexFunc(s.clashes, func(c clash) bool {
-			return slices.Contains(neverHeld[name], c.later)
+			return slices.Contains(failures[name], c.later)
 		})
 		switch {
 		case s.missing != "":

@@ -51,10 +51,10 @@ func (t *Tools) CompilerOptions() []string {
 	return lateCompilers
 }
 
-// stackOptions returns the size of Java's stacks, unless the user has chosen one. Java's default
+// StackOptions returns the size of Java's stacks, unless the user has chosen one. Java's default
 // holds a few hundred calls of a recursive operator, and fewer while TLC's code is not compiled.
 // With 16 times as much, a spec that passes in plain TLC does not depend on the compilers.
-func (t *Tools) stackOptions() []string {
+func (t *Tools) StackOptions() []string {
 	if t.hasStackOption {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (t *Tools) java(
 	ctx context.Context, f folder, tuning []string, read func(stdout io.Reader),
 	class string, args ...string,
 ) (exit, error) {
-	options := t.Arguments(t.stackOptions(), tuning, plainOutput, t.ClassOptions("", f.classPath...),
+	options := t.Arguments(t.StackOptions(), tuning, plainOutput, t.ClassOptions("", f.classPath...),
 		[]string{"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir=" + f.join(scratchName), class})
 	cmd := exec.CommandContext(ctx, t.Java, append(options, args...)...)
 	cmd.Dir = cmp.Or(f.workDir, f.path)

@@ -66,6 +66,11 @@ func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 		"recorded --cfg Inline":              {cli.StatusUndecided, inline + "; remove", "not known"},
 		"recorded --cfg Inline --set From=3": {cli.StatusPassed, inline, "remove"},
 
+		// The clash holds in the first state, and the guard follows it. The cfg uses a register.
+		"recorded --cfg Late --workers 1": {cli.StatusUndecided, "Late.tla:7; remove", "not known"},
+
+		"recorded --cfg Late --workers 1 --set Last=9": {cli.StatusPassed, "at Late.tla:7", "remove"},
+
 		// Each of these graphs has 10,501 states, and the guard of Wrap holds at most in the last one.
 		"deep --cfg Laps":                    {cli.StatusUndecided, wrap + "; remove", "not known"},
 		"deep --cfg Laps --set WrapAt=20000": {cli.StatusPassed, wrap, "remove"},

@@ -26,7 +26,7 @@
 // formulas on it, and Lapse.java finds their false part. Untaken.java finds the actions that the
 // loop leaves undone, and Fairness.java why it may. Act.java tells one action from another.
 //
-// Survey.java tries actions in every reachable state, and finds their formulas that never hold.
+// Survey.java tries actions in every reachable state, and Suspects.java finds where they fail.
 //
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.

@@ -41,8 +41,9 @@ type Spec struct {
 	// IsShort says that the evaluator will work for less than about a minute. Java's optimizing
 	// compiler then costs more than it saves.
 	IsShort bool
-	// IsReduced keeps the SYMMETRY and the VIEW of the cfg. Only [Stepper.NeverHeld] may then be asked.
-	IsReduced bool
+	// IsForSurvey prepares the evaluator for [Stepper.Survey], and for nothing else. It keeps the
+	// SYMMETRY and the VIEW of the cfg.
+	IsForSurvey bool
 }
 
 // Load reads the files of a specification.
@@ -132,7 +133,7 @@ func (s *Spec) stepConfig() tlccfg.Config {
 	config, kept := s.Config, []string{
 		"CONSTANT", "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant, "CONSTRAINT", "ACTION_CONSTRAINT",
 	}
-	if s.IsReduced {
+	if s.IsForSurvey {
 		kept = append(kept, "SYMMETRY", "VIEW")
 	}
 	for _, section := range s.Config.Sections {

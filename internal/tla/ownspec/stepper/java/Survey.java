@@ -1,36 +1,29 @@
 package tlc2.tool.impl;
 
 import java.util.*;
-import java.util.stream.Collectors;
-import tla2sany.semantic.SemanticNode;
 import tlc2.tool.*;
 import tlc2.util.IdThread;
 import tlc2.util.SetOfLong;
 
 /**
- * Tries some actions in every reachable state, and finds their formulas that are evaluated and
- * never hold. It searches as TLC does, and keeps only the fingerprints and the queue.
+ * Tries some actions in every reachable state, and finds the conjuncts at which they fail. It
+ * searches as TLC does, and keeps only the fingerprints and the queue.
  */
 final class Survey {
   private final Tool tool;
   private final Syntax syntax;
-
-  /** For each action, whether each formula that was evaluated in it has ever held. */
-  private final Map<Request, Map<SemanticNode, Boolean>> hasHeld = new LinkedHashMap<>();
-
+  private final List<Suspects> actions = new ArrayList<>();
   private final SetOfLong seen = new SetOfLong(1 << 10);
   private final Deque<TLCState> queue = new ArrayDeque<>();
 
-  /** Each argument of the request is the line that asks for the steps of one action. */
+  /** Each argument of the request is one action with its conjuncts. */
   Survey(Tool tool, Syntax syntax, Request request) {
     this.tool = tool;
     this.syntax = syntax;
-    for (Pattern line : request.args) {
-      hasHeld.put(new Request(line.text), new IdentityHashMap<>());
-    }
+    Arrays.stream(request.args).forEach(action -> actions.add(new Suspects(action.parts)));
   }
 
-  /** Searches all states, and returns the places of those formulas for each action. */
+  /** Searches all states, and returns the places of those conjuncts for each action. */
   String json() {
     IdThread.setCurrentState(TLCState.Empty); // TLCGet("level") reads the current state.
     StateVec initial = tool.getInitStates();
@@ -43,19 +36,12 @@ final class Survey {
     while (!queue.isEmpty()) {
       TLCState state = queue.remove();
       IdThread.setCurrentState(state);
-      hasHeld.keySet().forEach(action -> attempt(action, state));
+      actions.forEach(action -> action.attempt(tool, syntax, state));
       enqueueSuccessors(state);
     }
     List<String> answers = new ArrayList<>();
-    hasHeld.values().forEach(formulas -> answers.add(neverHeld(formulas)));
+    actions.forEach(action -> answers.add(action.failed()));
     return Json.array(answers);
-  }
-
-  private void attempt(Request action, TLCState state) {
-    Map<SemanticNode, Boolean> formulas = hasHeld.get(action);
-    Walk walk = new Walk(tool, syntax, state, action, path -> {});
-    walk.observer = (formula, holds) -> formulas.merge(formula, holds, Boolean::logicalOr);
-    walk.run();
   }
 
   private void enqueueSuccessors(TLCState state) {
@@ -70,13 +56,5 @@ final class Survey {
         }
       }
     }
-  }
-
-  private static String neverHeld(Map<SemanticNode, Boolean> formulas) {
-    return Json.array(
-        formulas.keySet().stream()
-            .filter(formula -> !formulas.get(formula))
-            .map(Json::place)
-            .collect(Collectors.toList()));
   }
 }

@@ -158,3 +158,36 @@ Next == \E value \in 0..11 : Put(value)`), func() spectest.Driver {
 	assert.True(t, hasPassed, text)
 	assert.GreaterOrEqual(t, len(taken), 95)
 }
+
+func TestSomeWalksPutOffTheActionsThatEndAllWork(t *testing.T) {
+	t.Parallel()
+	needTLC(t)
+	long := 0
+	hasPassed, text := outcome(t, module(t, `
+VARIABLES count, isOpen
+Init == count = 0 /\ isOpen = TRUE
+Add == isOpen /\ count' = (count + 1) % 3 /\ UNCHANGED isOpen
+Close(how) == isOpen /\ isOpen' = FALSE /\ UNCHANGED count
+Stop == Close("stop")
+Drain == Close("drain")
+Abort == Close("abort")
+Next == Add \/ Stop \/ Drain \/ Abort`), func() spectest.Driver {
+		s := struct {
+			Count  int
+			IsOpen bool
+		}{IsOpen: true}
+		adds, end := 0, func() { s.IsOpen = false }
+		return driverOf(&s, map[string]any{
+			"Stop": end, "Drain": end, "Abort": end,
+			"Add": func() {
+				adds++
+				s.Count = adds % 3
+				if adds == 20 {
+					long++
+				}
+			},
+		})
+	}, spectest.Options{Assume: names("isOpen")})
+	assert.True(t, hasPassed, text)
+	assert.GreaterOrEqual(t, long, 20, "of 201 walks")
+}

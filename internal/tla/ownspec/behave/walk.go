@@ -22,6 +22,10 @@ import (
 // Some values open further inputs: after a send there is an offset to store. A walk that picks them
 // no more often than the others spends the model's bounds on an almost empty state. So a walk with
 // all values first takes, a few times for each action, those that have most often opened inputs.
+//
+// Some actions can happen only once or twice, as a shutdown or a bounded crash does. A walk that
+// picks them as often as the others takes them in its first steps. So half of the walks weigh each
+// action by how often it has changed the state within one walk.
 
 // style is how a walk draws its preferences.
 type style int
@@ -50,6 +54,8 @@ const (
 	focus = 0.75
 	// openingShare divides the length of a walk. It gives the most opening steps of one action.
 	openingShare = 8
+	// pacePower makes an action that walks take ten times a hundredfold likelier than a shutdown.
+	pacePower = 2
 	// stutterPenalty makes a walk take a step that changes nothing so many times less often.
 	stutterPenalty = 8
 	// repeatPenalty does the same for a step that some behaviour has taken. It outweighs the weights
@@ -81,6 +87,8 @@ type walk struct {
 	favourites map[place]string
 	// openings has the number of further steps in which each action takes its opening values.
 	openings map[string]int
+	// changes counts the steps of each action that have changed the state.
+	changes map[string]int
 }
 
 // record counts the steps with a value, and those after which there were more edges than before.
@@ -109,13 +117,20 @@ func (g *generator) newWalk(number, steps int) *walk {
 	w := &walk{
 		generator: g, style: styles[number%len(styles)], steps: steps, actions: map[string]float64{},
 		values: map[argument]float64{}, favourites: map[place]string{}, openings: map[string]int{},
+		changes: map[string]int{},
 	}
+	isPaced := number/len(styles)%2 == 1
 	for _, action := range g.inputs {
 		w.actions[action] = w.draw(actionsKept) * float64(int(1)<<g.random.IntN(weightBits))
 		if g.isPursuing { // The actions that are seldom enabled are the ones that lead further.
 			w.actions[action] /= math.Pow(float64(1+len(g.byAction[action])), rarityPower)
-		} else if w.style == whole {
+			continue
+		}
+		if w.style == whole {
 			w.openings[action] = g.random.IntN(steps/openingShare + 1)
+		}
+		if isPaced {
+			w.actions[action] *= math.Pow(float64(max(g.changesMax[action], 1)), pacePower)
 		}
 	}
 	return w
@@ -153,6 +168,10 @@ func (w *walk) next(state stepper.State, length int) (*edge, error) {
 	})
 	picked := w.pickArguments(lists.Filter(edges, func(e *edge) bool { return e.Action == action }))
 	w.openings[action]--
+	if picked.isChanging() {
+		w.changes[action]++
+		w.changesMax[action] = max(w.changesMax[action], w.changes[action])
+	}
 	return picked, nil
 }
 

@@ -50,6 +50,7 @@ func runWired(t *testing.T, size int, test func(*testing.T, *wired)) {
 		}()
 		w.openAll(newCounter)
 		w.submit(0, "")
+		pass(time.Second) // A backup whose link is cut before the last op has come is briefly not ready.
 		w.awaitReady()
 		require.Zero(t, w.nodes[0].Status().Primary)
 		test(t, w)

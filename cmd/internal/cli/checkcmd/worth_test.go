@@ -57,6 +57,8 @@ func TestASlipThatDisablesAnActionIsUndecided(t *testing.T) {
 func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 	t.Parallel()
 	const inline = "floor is assigned at Inline.tla:7, and is UNCHANGED at Inline.tla:7"
+	const reset = "at is assigned at Late.tla:7, and is UNCHANGED at Late.tla:7"
+	const late = "recorded --cfg Late --workers 1" // The cfg uses a register of TLCSet.
 	const wrap = "laps is assigned at Laps.tla:8, and is UNCHANGED at Laps.tla:8"
 	for line, want := range map[string]report{
 		"recorded --cfg Recorded": {
@@ -66,10 +68,11 @@ func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 		"recorded --cfg Inline":              {cli.StatusUndecided, inline + "; remove", "not known"},
 		"recorded --cfg Inline --set From=3": {cli.StatusPassed, inline, "remove"},
 
-		// The clash holds in the first state, and the guard follows it. The cfg uses a register.
-		"recorded --cfg Late --workers 1": {cli.StatusUndecided, "Late.tla:7; remove", "not known"},
-
-		"recorded --cfg Late --workers 1 --set Last=9": {cli.StatusPassed, "at Late.tla:7", "remove"},
+		// The guard follows the clash, which holds in the first state unless To is set.
+		late:                              {cli.StatusUndecided, reset + "; remove", "not known"},
+		late + " --set ReadsNext=TRUE":    {cli.StatusUndecided, reset + "; remove", "not known"},
+		late + " --set Last=9":            {cli.StatusPassed, reset, "remove"},
+		late + " --set Last=9 --set To=7": {cli.StatusUndecided, reset + "; remove", "not known"},
 
 		// Each of these graphs has 10,501 states, and the guard of Wrap holds at most in the last one.
 		"deep --cfg Laps":                    {cli.StatusUndecided, wrap + "; remove", "not known"},

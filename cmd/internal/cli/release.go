@@ -8,7 +8,7 @@ import (
 
 // LastRelease is the newest release in internal/harness/compat/releases.txt. A release is recorded
 // by a later commit than its own, so each build that knows of one is newer than it.
-const LastRelease = "0.13.0"
+const LastRelease = "0.14.0"
 
 // Release describes this program in a few words: the release that it follows, and its commit.
 func Release() string {

@@ -6,7 +6,7 @@ import "math/rand/v2"
 // takes a cluster through all operations, and its seed chooses the features.
 
 // LastRelease is the commit with which a cluster begins if it is to be upgraded.
-const LastRelease = "51e6fdcb"
+const LastRelease = "db2f113a"
 
 // LastLevel is the highest feature level of [LastRelease].
 const LastLevel = 7

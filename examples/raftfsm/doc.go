@@ -12,6 +12,10 @@
 //   - As with Raft, a start without a snapshot applies the whole log again. An FSM that keeps files
 //     must then begin empty, or skip the indexes that it has seen.
 //   - Log.Index rises with gaps, Log.Term is always 1, and Log.Extensions is empty.
+//   - The ID of a sink has Raft's form TERM-INDEX-MILLISECONDS, but its INDEX only counts the
+//     snapshots of the process.
+//   - The sink's Close returns before the snapshot is durable. An FSM must not delete anything
+//     afterwards that it would need to restore the previous snapshot and apply the log again.
 //   - The FSM gets one command at a time, and no changes of members. So the methods of
 //     raft.BatchingFSM and raft.ConfigurationStore are not called.
 //   - The log cannot grow forever: commands wait once it has 393,216 ops or about 7 GiB without a

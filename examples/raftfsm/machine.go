@@ -2,7 +2,10 @@ package raftfsm
 
 import (
 	"errors"
+	"fmt"
 	"io"
+	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 	"github.com/viewstamp/viewstamp/replicate"
@@ -35,7 +38,7 @@ func (m Machine[F]) Freeze() func(io.Writer) error {
 	}
 	return func(w io.Writer) error {
 		defer snapshot.Release()
-		to := &sink{Writer: w}
+		to := &sink{Writer: w, id: newID()}
 		if err := snapshot.Persist(to); err != nil {
 			return err
 		}
@@ -57,6 +60,8 @@ func (Machine[F]) StateDigest() []byte { return nil }
 // sink passes a snapshot to the node, which stores it.
 type sink struct {
 	io.Writer
+	// id names the snapshot.
+	id string
 	// closed is set by Close. As in Raft, the first of Close and Cancel decides, so that an FSM may
 	// defer the other.
 	closed bool
@@ -64,7 +69,14 @@ type sink struct {
 	cancelled error
 }
 
-func (*sink) ID() string { return "replicate" }
+// snapshots counts the sinks of this process.
+var snapshots atomic.Uint64
+
+// newID returns a name of Raft's form TERM-INDEX-MILLISECONDS. The adapter does not know the index
+// of a state that was restored, so the number of the sink takes its place.
+func newID() string { return fmt.Sprintf("1-%d-%d", snapshots.Add(1), time.Now().UnixMilli()) }
+
+func (s *sink) ID() string { return s.id }
 
 func (s *sink) Close() error {
 	s.closed = true

@@ -42,7 +42,8 @@ func (c *Client) UpdateUser(ctx context.Context, update protocol.UpdateUser) err
 	return err
 }
 
-// SetPermissions replaces all permissions of a user. Nil removes them.
+// SetPermissions replaces all permissions of a user. Nil removes them. To change only some, use
+// [Client.EditPermissions].
 func (c *Client) SetPermissions(
 	ctx context.Context, user protocol.Identifier, permissions *protocol.Permissions,
 ) error {
@@ -86,16 +87,25 @@ func (c *Client) DeleteToken(ctx context.Context, name string) error {
 func (c *Client) UpdateTopic(
 	ctx context.Context, stream, topic protocol.Identifier, name string, options ...protocol.Option,
 ) error {
-	current, _, err := c.Topic(ctx, stream, topic, Linearizable)
+	current, found, err := c.Topic(ctx, stream, topic, Linearizable)
 	if err != nil {
 		return err
+	}
+	// A request with the id and the present name would undo a concurrent rename. One that finds the
+	// topic by that name is rejected instead.
+	target := topic
+	if found && name == "" {
+		target = protocol.Named(current.Name)
 	}
 	// The request always has a name, which by default is the present one. If the topic does not exist,
 	// any name will do, because the cluster refuses the request.
 	err = c.change(ctx, protocol.CodeUpdateTopic, &protocol.UpdateTopic{
-		Stream: stream, Topic: topic, Options: options,
+		Stream: stream, Topic: target, Options: options,
 		Name: cmp.Or(name, current.Name, topic.String()),
 	})
+	if target != topic && isRejected(err, protocol.StatusTopicNameNotFound) {
+		return c.UpdateTopic(ctx, stream, topic, name, options...)
+	}
 	return explainOptions(err, func() error {
 		return topicconfig.CheckOptions(options, slices.Concat(current.Options, current.Derived))
 	})

@@ -128,6 +128,8 @@
 //     u64, and the offset after the newest message u64.
 //   - The version name in a login may contain "+pings" and "+releases", and a ping may have a body.
 //     internal/broker/heartbeat explains how members of consumer groups use both.
+//   - [SwapPermissions]: after a numbered login, code 36 may end with the expected name and the
+//     expected permissions, in the layouts that they have in code 33.
 //   - [CodeCommitOffset], operation 229: as 120, then offset u64, history u64, below u64. After a
 //     numbered login, the reply to a linearizable poll has the history in its header's timestamp.
 //   - Code 0x4000_0006: how a topic maps keys to partitions. Request: stream, topic. Reply:

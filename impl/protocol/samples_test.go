@@ -165,6 +165,10 @@ func samplesOfRest() []sample {
 		of("user", UserRef{User: Named("ada")}),
 		of("update_user", UpdateUser{User: ID(1), Name: new("bob"), Status: new(UserInactive)}),
 		of("update_permissions", UpdatePermissions{User: ID(1), Permissions: samplePermissions}),
+		of("swap_permissions", SwapPermissions{
+			UpdatePermissions: UpdatePermissions{User: ID(1)}, ExpectedName: "ada",
+			Expected: samplePermissions,
+		}),
 		of("change_password", ChangePassword{User: ID(1), Current: "old", New: "new"}),
 		of("user_header", sampleUser),
 		of("user_details", UserDetails{UserHeader: sampleUser, Permissions: samplePermissions}),

@@ -58,6 +58,21 @@ func (u *UpdatePermissions) layout(c *coder) {
 	c.permitted(&u.Permissions)
 }
 
+// SwapPermissions is the body of [CodeUpdatePermissions] with a condition, which Apache Iggy does
+// not have. It applies only if the user still has the expected name and permissions. Otherwise it is
+// rejected with [StatusResourceNotFound].
+type SwapPermissions struct {
+	UpdatePermissions
+	ExpectedName string
+	Expected     *Permissions
+}
+
+func (u *SwapPermissions) layout(c *coder) {
+	u.UpdatePermissions.layout(c)
+	c.name("expected_name", &u.ExpectedName)
+	c.permitted(&u.Expected)
+}
+
 // ChangePassword changes a user's password. It may come from that user or from an administrator. In
 // both cases Current must be that user's present password.
 type ChangePassword struct {

@@ -23,8 +23,12 @@ func (s *Session) audit(m *wire.Request, reply *wire.Reply) {
 	if body == nil || code == protocol.CodeJoinGroup || code == protocol.CodeLeaveGroup {
 		return
 	}
-	decoded := protocol.Decode(m.Body, body) == nil && protocol.Decode(reply.Body, &result) == nil
-	if !decoded || len(result.Rejections) > 0 {
+	if swap := swapOf(m); swap != nil {
+		body = &swap.UpdatePermissions
+	} else if protocol.Decode(m.Body, body) != nil {
+		return
+	}
+	if protocol.Decode(reply.Body, &result) != nil || len(result.Rejections) > 0 {
 		return
 	}
 	entry := auditEntry{"change", code.String(), "by_user", s.user, "address", s.conn.address}

@@ -31,8 +31,8 @@ type creation struct {
 	partitions int
 }
 
-// admitPartitions implements [replica.Config].Admit for the metadata. The host has answered a
-// repetition of an executed request before it calls admitPartitions.
+// admitPartitions decides whether a request may enter the metadata's log. The host has answered a
+// repetition of an executed request before admitPartitions is called.
 //
 // Suppose that the bound is 5,000, that 4,000 partitions exist, and that a request for 1,000 is in
 // the log. A second such request is then not accepted. Its sender repeats it, and it is refused for

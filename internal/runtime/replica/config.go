@@ -63,7 +63,8 @@ type Config struct {
 	// ample. If Grows is nil, no operation is refused for that reason.
 	Grows func(wire.Operation) bool
 	// Admit, if it is set, sees each request that a primary is about to add to its log, but no
-	// repetition that the client table answers. A status other than 0 refuses the request.
+	// repetition that the client table answers. A status other than 0 refuses the request. Admit
+	// gets a copy of the request, and may give it another body, which then enters the log.
 	Admit func(*wire.Request) (status uint32)
 	// Log receives messages for the operator. If it is nil, they are discarded.
 	Log *slog.Logger

@@ -76,13 +76,13 @@ func (h *Host) Request(m *wire.Request) {
 	case len(m.Body) > h.storage.bodyMax():
 		h.refuse(replyTo(m), RefuseTooLarge)
 	default:
+		stamped := *m
 		if admit := h.config.Admit; admit != nil {
-			if status := admit(m); status != 0 {
+			if status := admit(&stamped); status != 0 {
 				h.send(replyTo(m), status)
 				return
 			}
 		}
-		stamped := *m
 		stamped.Timestamp = h.clock.Now()
 		stamped.Cluster, stamped.Group = h.storage.options.Cluster, h.config.Group
 		h.preflight.Waits(statemachine.MessageOfRequest(&stamped)) // Detects retries while it is queued.

@@ -3,6 +3,7 @@ package clientcmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -63,46 +64,68 @@ func permissionsOf(ctx context.Context, c call) (protocol.UserDetails, error) {
 	return user, err
 }
 
+// errUnchanged ends an edit that would change nothing.
+var errUnchanged = errors.New("the permissions are unchanged")
+
 // permit sets or clears the permissions that the arguments name.
 func permit(ctx context.Context, c call, value bool) error {
 	user, err := permissionsOf(ctx, c)
 	if err != nil {
 		return err
 	}
-	fields := clusterScope(user.Permissions)
-	if len(c.args) > 2 {
-		d, found, err := c.Stream(ctx, c.id(2), client.Linearizable)
-		if !found {
-			return cmp.Or(err, fmt.Errorf("no stream %q", c.args[2]))
-		}
-		stream := entry(&user.Permissions.Streams, protocol.StreamPermissions{Stream: d.ID},
-			func(p protocol.StreamPermissions) bool { return p.Stream == d.ID })
-		if fields = streamScope(stream); len(c.args) > 3 {
-			d, found, err := c.Topic(ctx, c.id(2), c.id(3), client.Linearizable)
-			if !found {
-				return cmp.Or(err, fmt.Errorf("no topic %q in stream %q", c.args[3], c.args[2]))
-			}
-			fields = topicScope(entry(&stream.Topics, protocol.TopicPermissions{Topic: d.ID},
-				func(p protocol.TopicPermissions) bool { return p.Topic == d.ID }))
-		}
-	}
-	changed := user.ID == 0 // The cluster decides about root.
-	for name := range strings.SplitSeq(c.args[1], ",") {
-		known, err := suggest.Pick("permission", name, slices.Sorted(maps.Keys(fields)))
-		if err != nil && (strings.HasSuffix(name, "_topic") || strings.HasSuffix(name, "_stream")) {
-			return fmt.Errorf("%q does not apply here: a permission that ends in _topic needs STREAM and "+
-				"TOPIC, and one that ends in _stream needs only STREAM", name)
-		} else if err != nil {
+	err = c.EditPermissions(ctx, c.id(0), func(p *protocol.Permissions) error {
+		fields, err := namedScope(ctx, c, p)
+		if err != nil {
 			return err
 		}
-		changed, *fields[known] = changed || *fields[known] != value, value
-	}
-	if !changed {
+		changed, err := fields.set(c.args[1], value)
+		if err == nil && !changed && user.ID != 0 { // The cluster decides about root.
+			return errUnchanged
+		}
+		return err
+	})
+	if errors.Is(err, errUnchanged) {
 		return c.say(nil, map[string]any{"unchanged": user.Name},
 			"user %s is unchanged; 'user permissions' lists each scope", user.Name)
 	}
-	err = c.SetPermissions(ctx, protocol.ID(user.ID), user.Permissions)
 	return c.say(err, map[string]any{"updated": user.Name}, "updated user %s", user.Name)
+}
+
+// namedScope returns the scope in p that the arguments name, and adds it if p lacks it.
+func namedScope(ctx context.Context, c call, p *protocol.Permissions) (scope, error) {
+	if len(c.args) <= 2 {
+		return clusterScope(p), nil
+	}
+	s, found, err := c.Stream(ctx, c.id(2), client.Linearizable)
+	if !found {
+		return nil, cmp.Or(err, fmt.Errorf("no stream %q", c.args[2]))
+	}
+	stream := entry(&p.Streams, protocol.StreamPermissions{Stream: s.ID},
+		func(p protocol.StreamPermissions) bool { return p.Stream == s.ID })
+	if len(c.args) == 3 {
+		return streamScope(stream), nil
+	}
+	t, found, err := c.Topic(ctx, c.id(2), c.id(3), client.Linearizable)
+	if !found {
+		return nil, cmp.Or(err, fmt.Errorf("no topic %q in stream %q", c.args[3], c.args[2]))
+	}
+	return topicScope(entry(&stream.Topics, protocol.TopicPermissions{Topic: t.ID},
+		func(p protocol.TopicPermissions) bool { return p.Topic == t.ID })), nil
+}
+
+// set gives a value to the permissions in a list with commas, and reports whether any has changed.
+func (s scope) set(names string, value bool) (changed bool, err error) {
+	for name := range strings.SplitSeq(names, ",") {
+		known, err := suggest.Pick("permission", name, slices.Sorted(maps.Keys(s)))
+		if err != nil && (strings.HasSuffix(name, "_topic") || strings.HasSuffix(name, "_stream")) {
+			return false, fmt.Errorf("%q does not apply here: a permission that ends in _topic needs "+
+				"STREAM and TOPIC, and one that ends in _stream needs only STREAM", name)
+		} else if err != nil {
+			return false, err
+		}
+		changed, *s[known] = changed || *s[known] != value, value
+	}
+	return changed, nil
 }
 
 // permissionLine is the permissions of one scope as JSON. Stream and Topic are ids, or "*".

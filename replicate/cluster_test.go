@@ -52,13 +52,17 @@ func (c *counter) Restore(r io.Reader) error  { return json.NewDecoder(r).Decode
 
 func newCounter() *counter { return &counter{} }
 
-// cluster is some nodes in this process, on real disks and sockets.
+// cluster is some nodes in this process, on real disks. They have sockets, unless pipes is set.
 type cluster[M replicate.Machine] struct {
 	t       testing.TB
 	ctx     context.Context
 	configs []replicate.Config
 	nodes   []*replicate.Node[M]
 	log     syncedBuffer
+	// pipes is the network of [formattedOnNetwork], and at has the address at which each node listens
+	// there.
+	pipes *network
+	at    []string
 }
 
 type syncedBuffer struct {
@@ -118,8 +122,12 @@ func started[M replicate.Machine](t *testing.T, size int, newMachine func() M) *
 
 func (c *cluster[M]) open(i int, newMachine func() M) {
 	c.t.Helper()
+	config := c.configs[i]
+	if c.pipes != nil {
+		config.Listener = c.pipes.listen(i, c.at[i])
+	}
 	var err error
-	c.nodes[i], err = replicate.Open(c.configs[i], newMachine)
+	c.nodes[i], err = replicate.Open(config, newMachine)
 	require.NoError(c.t, err)
 }
 

@@ -1,149 +1,18 @@
 package replicate_test
 
 import (
-	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/viewstamp/viewstamp/replicate"
 )
-
-// wired is a cluster on pipes and on a fake clock, whose links a test can cut or delay.
-type wired struct {
-	*cluster[*counter]
-	network *pipes
-	// nodeAt maps each address to the index of its node.
-	nodeAt sync.Map
-	// isCut says which links hold back their bytes. It is nil if none does.
-	isCut atomic.Pointer[func(a, b int) bool]
-	// readerDelay is the time that bytes take to or from a node that was added.
-	readerDelay atomic.Int64
-	founders    int
-}
-
-// runWired runs a test with a cluster whose nodes are ready, and whose primary is node 0.
-func runWired(t *testing.T, size int, test func(*testing.T, *wired)) {
-	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		w := &wired{founders: size}
-		w.cluster, w.network = onPipes(t, size)
-		for i := range size {
-			w.nodeAt.Store(w.configs[i].Peers[i], i)
-			w.configs[i].Dial = w.dialerOf(i)
-		}
-		defer func() {
-			w.isCut.Store(nil)
-			w.closeAll()
-			pass(time.Minute) // The pipes drain.
-		}()
-		w.openAll(newCounter)
-		w.submit(0, "")
-		pass(time.Second) // A backup whose link is cut before the last op has come is briefly not ready.
-		w.awaitReady()
-		require.Zero(t, w.nodes[0].Status().Primary)
-		test(t, w)
-	})
-}
-
-func pass(d time.Duration) { time.Sleep(d) } //nolint:forbidigo // The clock is fake.
-
-func (w *wired) cut(isCut func(a, b int) bool) { w.isCut.Store(&isCut) }
-
-// split cuts the given nodes off from the others.
-func (w *wired) split(side ...int) {
-	w.cut(func(a, b int) bool { return slices.Contains(side, a) != slices.Contains(side, b) })
-}
-
-func (w *wired) holds(a, b int) bool {
-	isCut := w.isCut.Load()
-	return isCut != nil && (*isCut)(min(a, b), max(a, b))
-}
-
-func (w *wired) dialerOf(from int) func(context.Context, string) (net.Conn, error) {
-	return func(ctx context.Context, address string) (net.Conn, error) {
-		to, known := w.nodeAt.Load(address)
-		if !known || w.holds(from, to.(int)) {
-			return nil, fmt.Errorf("no route to %s", address)
-		}
-		far, err := w.network.dial(ctx, address)
-		if err != nil {
-			return nil, err
-		}
-		near, middle := net.Pipe()
-		go w.carry(middle, far, from, to.(int))
-		go w.carry(far, middle, from, to.(int))
-		return near, nil
-	}
-}
-
-// carry copies one direction of a connection between the nodes a and b.
-func (w *wired) carry(source, sink net.Conn, a, b int) {
-	type packet struct {
-		data []byte
-		due  <-chan time.Time
-	}
-	queue := make(chan packet, 256)
-	go func() {
-		defer close(queue)
-		for buffer := make([]byte, 16<<10); ; {
-			n, err := source.Read(buffer)
-			if err != nil {
-				return
-			}
-			var delay time.Duration
-			if max(a, b) >= w.founders {
-				delay = time.Duration(w.readerDelay.Load())
-			}
-			due := time.After(delay) //nolint:forbidigo // The clock is fake.
-			queue <- packet{bytes.Clone(buffer[:n]), due}
-		}
-	}()
-	for p := range queue {
-		for <-p.due; w.holds(a, b); {
-			pass(100 * time.Millisecond)
-		}
-		if _, err := sink.Write(p.data); err != nil {
-			_ = source.Close()
-		}
-	}
-	_, _ = source.Close(), sink.Close()
-}
-
-// listen returns a listener for a node at an address.
-func (w *wired) listen(i int, address string) net.Listener {
-	w.nodeAt.Store(address, i)
-	return w.network.listen(address)
-}
-
-// addReader adds a reader, and returns its index.
-func (w *wired) addReader() int {
-	w.t.Helper()
-	i, first, added := len(w.nodes), w.nodes[0], make(chan error, 1)
-	address := fmt.Sprintf("node-%d.invalid:1", i)
-	config := replicate.Config{
-		Dir: w.t.TempDir(), Key: w.configs[0].Key, Log: w.configs[0].Log, Dial: w.dialerOf(i),
-	}
-	go func() { added <- first.AddReader(w.ctx, address) }()
-	require.NoError(w.t, replicate.Join(w.ctx, config, address, w.configs[0].Peers[0]))
-	config.Listener = w.listen(i, address)
-	w.configs, w.nodes = append(w.configs, config), append(w.nodes, nil)
-	w.open(i, newCounter)
-	require.NoError(w.t, <-added)
-	w.await(i, ready)
-	return i
-}
 
 // staysReady requires that some nodes are ready at each tick of the next five seconds.
 func (w *wired) staysReady(nodes ...int) {
@@ -174,7 +43,7 @@ func TestANodeBesideAPrimaryWithoutAQuorumIsNotReady(t *testing.T) {
 				assert.Equal(t, -1, w.nodes[beside].Status().Primary)
 				w.submit(2, "")
 
-				w.isCut.Store(nil)
+				w.cut(nil)
 				w.await(beside, ready)
 				assert.Equal(t, 2, countAt(w.cluster, beside))
 			})
@@ -205,7 +74,7 @@ func TestAReaderServesUpToARoundTripOf400Milliseconds(t *testing.T) {
 	t.Parallel()
 	for roundTrip, serves := range map[time.Duration]bool{400: true, 420: false} {
 		runWired(t, 3, func(t *testing.T, w *wired) {
-			w.readerDelay.Store(int64(roundTrip * time.Millisecond / 2))
+			w.delay(3, roundTrip*time.Millisecond/2)
 			reader := w.nodes[w.addReader()]
 			pass(40 * time.Second)
 			_, err := reader.Submit(w.ctx, nil)
@@ -215,15 +84,6 @@ func TestAReaderServesUpToARoundTripOf400Milliseconds(t *testing.T) {
 			assert.NoError(t, reader.ReadLocal(w.ctx, func(*counter) {}))
 		})
 	}
-}
-
-// restartAt restarts a node at another address.
-func (w *wired) restartAt(i int, address string) {
-	w.t.Helper()
-	require.NoError(w.t, w.nodes[i].Close())
-	w.configs[i].Listener = w.listen(i, address)
-	w.open(i, newCounter)
-	pass(3 * time.Second)
 }
 
 func TestPeersDoesNotUndoAnyMoveOfAFounder(t *testing.T) {

@@ -29,6 +29,12 @@ var (
 	ErrNoMember = errors.New("one of the two nodes is no member any more")
 )
 
+// errAmongReplacements refuses a meeting of a node with data and a replaced disk that has met a quorum
+// without it. The node with data must not be blamed.
+var errAmongReplacements = errors.New("one of the two nodes replaces a lost disk, and has met only " +
+	"nodes without the cluster's identity; keep the directory of the other node, which may " +
+	"have the only copy of the data; if most disks were replaced, " + advice.RebuildFromAll)
+
 // strangerRemedy is the same on both sides, because one refusal does not show which side is wrong.
 const strangerRemedy = "stop the node that is left over from an earlier cluster of this name, or " +
 	"that was formatted as new by mistake; if it is to be a member, let it join on an empty " +
@@ -149,6 +155,10 @@ func (g *Gate) recognizeUnacquainted(m Meeting) error {
 		if !m.Own.HasMetQuorum || !peer.HasMetQuorum {
 			return ErrTooEarly
 		}
+		if own.Founded() && cards.Received.IsReplacement() ||
+			peer.List.Founded() && cards.Sent.IsReplacement() {
+			return errAmongReplacements
+		}
 		return errors.New("the two nodes have never met, and the one without an identity may hold a " +
 			"log; if both are of one cluster, start the other nodes; otherwise " + strangerRemedy)
 	}
@@ -163,8 +173,7 @@ func (g *Gate) recognizeUnacquainted(m Meeting) error {
 	// If this node's directory replaces a lost one, the nodes of any cluster admit it. Being admitted
 	// then does not show that the peer is of the right cluster. So this node believes a newer list
 	// only if a running cluster holds that list.
-	isReplacement := cards.Sent.Claims || cards.Sent.Own.Generation > 0
-	if newer != own && isReplacement && !g.isBacked(peer) {
+	if newer != own && cards.Sent.IsReplacement() && !g.isBacked(peer) {
 		return ErrNotBacked
 	}
 	return nil

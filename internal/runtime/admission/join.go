@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
 )
 
 // ListToJoin returns the member list with which a joining node may format its empty directory.
@@ -22,7 +23,7 @@ func ListToJoin(address string, listings []Listing) (*members.List, error) {
 				"if its disk is lost, stop the other members, and use 'viewstamp rebuild' with their "+
 				"directories", own.Node, address)
 		case !Backed(l.List, own.Node, listings):
-			reason = ErrNotBacked
+			reason = fmt.Errorf("%w; if their disks are lost too, "+advice.RebuildFromAll, ErrNotBacked)
 		case newest == nil || l.List.Supersedes(newest):
 			newest = l.List
 		case l.List.Contradicts(newest):

@@ -65,6 +65,30 @@ func (c Checked) CheckSecurity(listening string, authenticates bool) error {
 	return c.process.checkSecurity(listening, authenticates)
 }
 
+// OtherAddress returns a warning if the peers dial this node at another address than own, or "". It
+// asks the peers that run, because the member may have been moved while it was down.
+func (c Checked) OtherAddress(ctx context.Context, mesh transport.MeshConfig, own string) string {
+	list, self := c.process.Members(), wire.ReplicaID(c.process.config.Identity.Replica)
+	mesh.Cluster = wire.ClusterIDOf(c.process.config.Identity.Cluster)
+	j := Joining{Mesh: mesh, Own: own}
+	for _, m := range list.Members {
+		if m.Node != self {
+			j.Via = append(j.Via, m.Mesh)
+		}
+	}
+	listings := j.askBriefly(ctx)
+	list = newest(list, listings)
+	if list.Version == 0 && len(listings) > 0 { // Each founder then dials what it has configured.
+		list = listings[0].List
+	}
+	listed := list.Member(self)
+	if listed == nil || listed.Mesh == own || len(j.Via) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the peers dial node %d at %s, and not at %s; if it has moved, use "+
+		"'viewstamp member address' at another member", self, listed.Mesh, own)
+}
+
 // TryPeers connects to each peer, and returns a message for each running peer with which the keys
 // or the certificates do not work.
 func (c Checked) TryPeers(ctx context.Context, mesh transport.MeshConfig) (refusals []string) {

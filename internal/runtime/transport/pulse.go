@@ -28,9 +28,8 @@ const (
 
 // presence records which process answers at the address of a link's peer, and when it last did.
 type presence struct {
-	// boot is the random number, drawn at its boot, of the process that has answered the last dial. It
-	// is 0 before the first.
-	boot atomic.Uint64
+	// answer is the process that has answered the last dial. It is nil before the first.
+	answer atomic.Pointer[answer]
 	// heard is the time of that process's last pulse, or of the handshake if it has sent none.
 	heard atomic.Pointer[time.Time]
 }

@@ -51,7 +51,8 @@ refuses if too few of the other voters are healthy for a quorum.`+"\n"+nodeHelp+
 			Use: "address NODE [--mesh HOST:PORT] [--client HOST:PORT]", Short: "change a node's address",
 			Long: cli.LongWithStatus(
 				`Tell all nodes and clients the new address of a node. Then restart that node there, with its
-data directory. The command needs the permission manage_servers, and feature level 2.
+data directory. Stop the original before the node starts at the new address.
+The command needs the permission manage_servers, and feature level 2.
 `+nodeHelp,
 				exitHelp, "viewstamp member address 1 --mesh 10.0.1.2:7100 --client 10.0.1.2:7101"),
 		}))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/engine"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
 )
 
 const samePeers = "; Config.Peers must list the same nodes in the same order on all nodes"
@@ -30,6 +31,7 @@ var libraryWords = strings.NewReplacer(
 	"another replica is expected at this address"+samePeers,
 	"the replica counts differ", "the replica counts differ"+samePeers,
 	"the server does not run", "a node does not run",
+	advice.AskStatus, "",
 	"; the client and the checkers work here", "",
 	"\""+clusterPrefix, "\"",
 )

@@ -3,6 +3,7 @@ package groups
 import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
 )
 
 // peerLog records which states of the peers this node has logged, so that each change is logged
@@ -85,7 +86,7 @@ func (n *Node) logQuorum(now *detector.Verdict) {
 	switch {
 	case noQuorum && !told.noQuorum:
 		n.config.Log.Warn("this node reaches no quorum, so it cannot serve; start the nodes that are " +
-			"down, and check the network")
+			"down, and check the network" + advice.AskStatus)
 	case !noQuorum && told.noQuorum && n.isQuorum(now.Up):
 		n.config.Log.Info("this node reaches a quorum again")
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
@@ -55,7 +56,7 @@ func (h *Host) watchOutage() {
 		} else if now.Untrusted {
 			text += "; this replica's log is untrusted, and does not count"
 		}
-		log.Warn(text, "group", group, "status", now.Status.String(),
+		log.Warn(text+advice.AskStatus, "group", group, "status", now.Status.String(),
 			"view", now.View, "untrusted", now.Untrusted, "wiped", now.Wiped)
 	}
 	if op, view := h.core.Lacks(), h.core.View(); op != 0 {
@@ -71,6 +72,10 @@ func (h *Host) watchOutage() {
 			"replicas, or see 'viewstamp give-up --help'", "group", group)
 	}
 }
+
+// HasLostOp reports that the group cannot start a view, because no replica has supplied an op that
+// may be committed. It stays true until a view starts.
+func (h *Host) HasLostOp() bool { return h.outage.loggedLacks || h.outage.loggedDiverged }
 
 // logLacking logs an op whose missing body has kept this replica, as primary-elect, from starting
 // two views. The op may be lost, or a bad network may merely delay it. So the message points to

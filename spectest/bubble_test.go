@@ -59,8 +59,10 @@ func TestCodeWithTimersRunsInABubble(t *testing.T) {
 	with := func(bug, failure string, isLong bool) trial {
 		return trial{body: lease, start: newLease(bug), hasBubble: true, fails: failure, isLong: isLong}
 	}
+	right := with("", "", false)
+	right.logs = "fake time has passed within Expire (up to 1h0m0s);"
 	runTrials(t, map[string]trial{
-		"right":    with("", "", false),
+		"right":    right,
 		"leak":     with("leak", "if they need time to end\nthe inputs, shrunk from", false),
 		"late":     with("late", "Expire: the program has isHeld = true", true),
 		"deadlock": with("deadlock", "can never return", true),

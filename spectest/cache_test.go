@@ -31,6 +31,7 @@ Next == Press`)
 	require.NoError(t, err, output)
 	output, err = test()
 	require.NoError(t, err, output)
+	assert.NoDirExists(t, filepath.Join(specs, "outside", "testdata"), "the journal's folder")
 	if !strings.Contains(output, "(cached)") {
 		t.Skip("SKIPPED: go test has not cached the pass")
 	}

@@ -49,3 +49,17 @@ Next == Add \/ Spin`, start: func() spectest.Driver {
 		}, options: spectest.Options{Internal: names("Spin"), Hidden: names("phase")}},
 	})
 }
+
+func TestTwoInternalActionsWithOneEffectBothCountAsTaken(t *testing.T) {
+	t.Parallel()
+	runTrials(t, map[string]trial{"right": {body: `VARIABLE age
+Init == age = 0
+Tick == age < 2 /\ age' = age + 1
+GiveUp == age = 2 /\ age' = 3
+Revoke == age = 2 /\ age' = 3
+Reset == age = 3 /\ age' = 0
+Next == Tick \/ GiveUp \/ Revoke \/ Reset`, start: func() spectest.Driver {
+		var s struct{ Age int }
+		return driverOf(&s, map[string]any{"Tick": func() { s.Age = 1 - s.Age }})
+	}, options: spectest.Options{Internal: names("GiveUp", "Revoke", "Reset")}}})
+}

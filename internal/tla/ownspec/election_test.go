@@ -113,7 +113,8 @@ func replays(t *testing.T, spec *stepper.Stepper) {
 	firstFailure := func(command string, assumed ...string) *behave.Failure {
 		program := behave.NewCommand(t.Context(), command, tlatest.Patience)
 		defer program.Close()
-		replayer := &behave.Replayer{Spec: spec, Program: program, Assumed: assumed, Network: "msgs"}
+		replayer := &behave.Replayer{Spec: spec, Program: program, Network: "msgs"}
+		require.NoError(t, replayer.Assume(assumed))
 		for _, events := range behaviours {
 			failure, err := replayer.Replay(events, behave.NewTally())
 			require.NoError(t, err)

@@ -15,5 +15,5 @@ func TestLamp(t *testing.T) {
 			Actions: map[string]any{"Press": func() { level = (level + 1) % 3 }},
 			State:   func() any { return map[string]int{"level": level} },
 		}
-	}, spectest.Options{Steps: 5})
+	}, spectest.Options{Steps: 5, Bubble: t})
 }

@@ -37,6 +37,7 @@ func TestAssumeTakesAChoiceOrTheTextOfAGuard(t *testing.T) {
 	}{
 		{verdict{cli.StatusFailed, "is false: " + guard}, nil},
 		{verdict{cli.StatusPassed, "1 of 1"}, []string{"--assume", guard}},
+		{verdict{cli.StatusPassed, "--assume 'Skip' exempts:"}, []string{"--assume", "Skip"}},
 		{verdict{cli.StatusFailed, "is empty: free"}, []string{"--assume", "s,Skip"}},
 	} {
 		c.expect(t, "replay --spec @pool", append(c.flags, "--exec", unchecked, out)...)

@@ -5,14 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// This file knows which guards the user has assumed, and which ones no input has tested.
+// This file knows which guards no input has tested.
 
 // guardOf is a guard within an action. Several actions may share its place.
 type guardOf struct {
@@ -26,40 +25,6 @@ type guardUse struct {
 	// selects says that it was the only false guard of a branch while another branch was allowed.
 	// forbids says the same of a forbidden input.
 	selects, forbids bool
-}
-
-// CheckAssumed refuses an entry for [Replayer.Assumed] that no module has.
-func CheckAssumed(spec *stepper.Spec, outline *stepper.Outline, entries []string) error {
-	for _, entry := range entries {
-		if !outline.HasFormula(spec, entry) {
-			return fmt.Errorf("%q: expected an action, the text of a guard, or one name that a guard "+
-				"mentions, such as a constant or a variable", entry)
-		}
-	}
-	return nil
-}
-
-var word = regexp.MustCompile(`\w+`)
-
-func (r *Replayer) isAssumed(guard guardOf) bool {
-	is, isKnown := r.assumed[guard]
-	if !isKnown {
-		text := r.Spec.Quote(guard.place)
-		names := word.FindAllString(text, -1)
-		is = slices.ContainsFunc(r.Assumed, func(entry string) bool {
-			return entry == guard.action ||
-				(stepper.IsSameFormula(entry, text) || slices.Contains(names, entry)) && !r.isChoice(entry)
-		})
-		r.assumed[guard] = is
-	}
-	return is
-}
-
-// isChoice reports whether an action binds a name with \E.
-func (r *Replayer) isChoice(name string) bool {
-	return slices.ContainsFunc(r.Spec.Leaves, func(action string) bool {
-		return action != r.Spec.Next && slices.Contains(r.Spec.Choices[action], name)
-	})
 }
 
 func (r *Replayer) noteGuards(action string, seen []stepper.SeenGuard) {
@@ -120,15 +85,46 @@ func (r *Replayer) Untested(tally *Tally) (lines []string, err error) {
 			return use.kind == group.kind && !tally.tested[guard] && (use.forbids || !use.selects) &&
 				!r.isAssumed(guard)
 		})
-		if len(guards) > 0 {
-			lines = append(lines, "guards that were not tested, because "+group.reason+":")
+		lines = append(lines, r.listGuards(untestedBecause+group.reason, guards)...)
+	}
+	const reason = "each input takes its value from such a set, and none from outside it"
+	return append(lines, r.listGuards(untestedBecause+reason, r.limitingSets(tally))...), nil
+}
+
+const untestedBecause = "guards that were not tested, because "
+
+// listGuards returns a heading and a line for each guard, or nothing if there is no guard.
+func (r *Replayer) listGuards(heading string, guards []guardOf) (lines []string) {
+	if len(guards) > 0 {
+		lines = append(lines, heading+":")
+	}
+	for _, guard := range guards {
+		lines = append(lines, fmt.Sprintf("  %s at %v: %.200s", guard.action, guard.place,
+			r.Spec.Quote(guard.place)))
+	}
+	return lines
+}
+
+// limitingSets returns the sets that depend on the state and supply the values of an input, as in
+// \E n \in 1..free. It leaves out sets of messages, because no input is meant to forge a message.
+func (r *Replayer) limitingSets(tally *Tally) (sets []guardOf) {
+	for _, g := range r.Spec.ActionGuards() {
+		at := guardOf{g.Action, g.Place}
+		if g.Set == nil || len(g.Set.Variables) == 0 || tally.Taken[g.Action] == 0 ||
+			!slices.Contains(r.guardedActions(false), g.Action) || r.isAssumed(at) {
+			continue
 		}
-		for _, guard := range guards {
-			lines = append(lines, fmt.Sprintf("  %s at %v: %.200s", guard.action, guard.place,
-				r.Spec.Quote(guard.place)))
+		isOwn := func(variable string) bool { return slices.Contains(r.Own, variable) }
+		hasMessages := slices.Contains(g.Set.Variables, r.Network) ||
+			!g.Set.IsInterval && !slices.ContainsFunc(g.Set.Variables, isOwn)
+		isGiven := len(g.Set.Choices) == 0 || slices.ContainsFunc(g.Set.Choices, func(name string) bool {
+			return !r.chooses(g.Action, name)
+		})
+		if isGiven && !hasMessages {
+			sets = append(sets, at)
 		}
 	}
-	return lines, nil
+	return lists.Unique(sets)
 }
 
 // aboutGuards returns the lines of a failure that say why its input is forbidden, and the remedy.

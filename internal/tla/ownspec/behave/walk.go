@@ -89,6 +89,8 @@ type walk struct {
 	openings map[string]int
 	// changes counts the steps of each action that have changed the state.
 	changes map[string]int
+	// isStuck says that the walk has ended in a state without edges.
+	isStuck bool
 }
 
 // record counts the steps with a value, and those after which there were more edges than before.
@@ -151,6 +153,7 @@ func (w *walk) next(state stepper.State, length int) (*edge, error) {
 	}
 	edges, err := w.from(state)
 	if err != nil || len(edges) == 0 {
+		w.isStuck = true
 		return nil, err
 	} else if state == stepper.NoState {
 		return edges[w.random.IntN(len(edges))], nil

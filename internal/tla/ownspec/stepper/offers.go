@@ -1,11 +1,5 @@
 package stepper
 
-import (
-	"regexp"
-	"slices"
-	"strings"
-)
-
 // GuardKind says who must see to a guard. Guards.java has the same names.
 type GuardKind string
 
@@ -31,6 +25,12 @@ func (s *Stepper) Offers(in State, actions, networks []string) ([]Answer, error)
 	return s.StepsOfEach(in, actions, offersQuery(networks))
 }
 
+// Attempts is [Stepper.Offers], but also passes over the false guards that stand outside of each
+// action, as in id < MaxID /\ Serve.
+func (s *Stepper) Attempts(in State, actions []string) ([]Answer, error) {
+	return s.StepsOfEach(in, actions, Query{Waive: true, Label: true, waivesOuter: true})
+}
+
 // AnnounceOffers says that [Stepper.Offers] will soon be called with these arguments.
 func (s *Stepper) AnnounceOffers(in State, actions, networks []string) {
 	s.AnnounceSteps(in, actions, offersQuery(networks))
@@ -42,29 +42,4 @@ func offersQuery(networks []string) Query {
 		q.State[name] = nil
 	}
 	return q
-}
-
-// HasFormula reports whether a module has a name or a formula, however that is spaced.
-func (o *Outline) HasFormula(spec *Spec, text string) bool {
-	parts := strings.Fields(text)
-	for i, part := range parts {
-		parts[i] = regexp.QuoteMeta(part)
-	}
-	whole, err := regexp.Compile(`(^|\W)` + strings.Join(parts, `\s*`) + `(\W|$)`)
-	if err != nil || len(parts) == 0 {
-		return false
-	}
-	for _, module := range spec.Modules {
-		if whole.Match(module) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(o.guards().sites, func(site guardSite) bool { // It may have comments.
-		return IsSameFormula(spec.Quote(site.node.Place()), text)
-	})
-}
-
-// IsSameFormula reports whether two texts differ only in their spaces.
-func IsSameFormula(a, b string) bool {
-	return strings.Join(strings.Fields(a), "") == strings.Join(strings.Fields(b), "")
 }

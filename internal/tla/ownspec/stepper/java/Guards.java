@@ -39,10 +39,13 @@ final class Guards {
     return Json.array(all);
   }
 
-  /** Notes a guard, and reports whether the program must check it. */
-  boolean noteGuard(SemanticNode guard, Context c, boolean isInside, Walk.Path p) {
+  /** Notes the parts of a guard, which have its kind. It reports whether that is a check. */
+  boolean noteGuard(
+      SemanticNode guard, List<Conjuncts.Part> parts, Context c, boolean isInside, Walk.Path p) {
     String kind = kindOf(guard, c, p);
-    kinds.putIfAbsent(guard, isInside || kind.equals(SWITCH) ? kind : CALLER);
+    for (Conjuncts.Part part : parts) {
+      kinds.putIfAbsent(part.node, isInside || kind.equals(SWITCH) ? kind : CALLER);
+    }
     return isInside && kind.equals(CHECK);
   }
 

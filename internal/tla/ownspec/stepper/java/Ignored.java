@@ -50,8 +50,7 @@ final class Ignored {
     if (isEmpty()) {
       return null;
     }
-    tla2sany.st.Location at = node.getLocation();
-    String name = formulas.get(startOf(at) + "-" + at.endLine() + ":" + at.endColumn());
+    String name = formulas.get(extentOf(node));
     if (name == null) {
       name = nameOf(operatorOf(node, c));
     }
@@ -69,6 +68,12 @@ final class Ignored {
       body = Syntax.body(body);
     }
     return startOf(body.getLocation()).equals(starts.get(name)) ? name : null;
+  }
+
+  /** Returns where a formula begins and ends, as in M:12:9-12:20. */
+  static String extentOf(SemanticNode node) {
+    tla2sany.st.Location at = node.getLocation();
+    return startOf(at) + "-" + at.endLine() + ":" + at.endColumn();
   }
 
   private static String startOf(tla2sany.st.Location at) {

@@ -25,6 +25,9 @@ final class Request {
   /** Whether to go on after a false guard of the target. */
   final boolean waives;
 
+  /** Whether to go on after a false guard beside the call of the target too. */
+  final boolean waivesOuter;
+
   /** Whether to return the arguments of each step. */
   final boolean labels;
 
@@ -58,7 +61,9 @@ final class Request {
     String reasons = words.next();
     inTla = reasons.equals("tla");
     explains = inTla || Boolean.parseBoolean(reasons);
-    waives = Boolean.parseBoolean(words.next());
+    String waived = words.next();
+    waivesOuter = waived.equals("outer");
+    waives = waivesOuter || Boolean.parseBoolean(waived);
     labels = Boolean.parseBoolean(words.next());
     ignoresInvariants = Boolean.parseBoolean(words.next());
     target = new Pattern(words).text;

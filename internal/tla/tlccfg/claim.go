@@ -19,12 +19,15 @@ var (
 	// claimStart captures the first word of a comment, and a colon after it.
 	claimStart = regexp.MustCompile(`(?i)^\\\*\s*(expect(?:ed)?)\b\s*(:?)`)
 	claimWord  = regexp.MustCompile(`[\pL\pN_]+`)
+	heading    = regexp.MustCompile(`[\pL\pN_]+:`)
 )
 
 // claim is a line comment that begins with "expect" or "expected". It is zero for any other.
 type claim struct {
 	// words has those after the first, without the remarks in parentheses.
 	words []string
+	// headings has the words that end with a colon.
+	headings []string
 	// impliesFailure says that the comment needs no word of failure.
 	impliesFailure bool
 	// isExact marks the form "EXPECT Name", whose one word is a name whatever it means in English.
@@ -41,7 +44,8 @@ func claimOf(comment string) claim {
 	isInCapitals, hasColon := start[1] == "EXPECT", strings.EqualFold(start[1]+start[2], "expect:")
 	return claim{
 		words: words, impliesFailure: (isInCapitals || hasColon) && !hasRemark,
-		isExact: isInCapitals && len(words) == 1 && !hasRemark,
+		isExact:  isInCapitals && len(words) == 1 && !hasRemark,
+		headings: heading.FindAllString(withoutRemarks(rest), -1),
 	}
 }
 
@@ -67,6 +71,12 @@ func (c claim) hasFailure() bool { return slices.ContainsFunc(c.words, isFailure
 
 func (c claim) followsFailure(name string) bool {
 	return slices.ContainsFunc(c.words[:slices.Index(c.words, name)], isFailure)
+}
+
+// mayBeProse reports whether a word is written as in "Expected violation: none", or as in the
+// heading "Expected violation Candidates:".
+func (c claim) mayBeProse(word string) bool {
+	return word == strings.ToLower(word) || slices.Contains(c.headings, word+":")
 }
 
 func (c claim) has(word string) bool {

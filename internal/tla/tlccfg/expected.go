@@ -129,16 +129,17 @@ func (c Config) violationOf(said claim, name string, definitions func() []string
 		return name, nil
 	case len(alike) == 1 && said.hasFailure(): // "expect: safe" must not expect a violation of Safe.
 		return alike[0], nil
-	case said.followsFailure(name):
-		return "", notChecked(name)
-	case strings.EqualFold(name, "no") && said.hasFailure(): // Many specs define No.
+	case said.followsFailure(name) && !said.mayBeProse(name):
+		return "", c.notChecked(name)
+	case (strings.EqualFold(name, "no") || name == "none") && said.hasFailure():
+		// Many specs define No, and "none" resembles Done.
 		return "", nil
 	case len(alike) == 1:
 		return "", fmt.Errorf(`this comment has %s in place of %s; to expect its violation, write `+
 			`"\* EXPECT %[2]s"`, name, alike[0])
 	case slices.ContainsFunc(append(c.expectable(), deadlock), isNear),
 		slices.Contains(definitions(), name):
-		return "", notChecked(name)
+		return "", c.notChecked(name)
 	}
 	return "", nil
 }
@@ -147,14 +148,23 @@ func (c Config) violationOf(said claim, name string, definitions func() []string
 func (c Config) anyProperty() (string, error) {
 	switch properties := lists.Unique(c.Names(Property)); len(properties) {
 	case 0:
-		return "", notChecked(AnyProperty)
+		return "", c.notChecked(AnyProperty)
 	case 1:
 		return properties[0], nil
 	}
 	return AnyProperty, nil
 }
 
-func notChecked(name string) error {
-	return fmt.Errorf("the cfg expects a violation of %s, but does not check it; name one of its "+
-		"invariants or properties", name)
+// notChecked refuses a name, and suggests a checked one that resembles it. A model's module often
+// defines MCName for the Name of the spec.
+func (c Config) notChecked(name string) error {
+	remedy := "name one of its invariants or properties"
+	near := lists.Filter(c.expectable(), func(other string) bool {
+		return other != name && (suggest.IsNear(name, other) ||
+			suggest.IsNear("MC"+name, other) || suggest.IsNear(name, "MC"+other))
+	})
+	if len(near) > 0 {
+		remedy = "did you mean " + suggest.Nearest(name, near) + "?"
+	}
+	return fmt.Errorf("the cfg expects a violation of %s, but does not check it; %s", name, remedy)
 }

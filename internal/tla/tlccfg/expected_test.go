@@ -51,7 +51,8 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 		`\* Expected: Alone (holds)`, `\* EXPECT Alone (holds)`, `\* expect: Alone is not violated`,
 		`\* expect: pass 30 checks 2`, `\* expects Alone violated`, `\* expect: Alone выполняется`,
 		`\* EXPECT`, `\* EXPECT: invariant`, `\* Expected: violation of`,
-		`\* expect: fail invariant`,
+		`\* expect: fail invariant`, `\* Expected violation candidates:`,
+		`\* Expected violation: none`, `\* Expected violation Modes:`, `\* EXPECT violation unknown`,
 	} {
 		got, err := read(comment)
 		assert.NoError(t, err, comment)
@@ -65,8 +66,15 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* expect: violation Invariant`,
 			`\* EXPECT: Unlisted`, "CHECK_DEADLOCK FALSE \\* EXPECT Deadlock",
 		},
-		`write "\* EXPECT Alone"`: {`\* EXPECT alone`, `\* expect: alone`},
-		"3: the cfg expects":      {"\\* EXPECT Alone\n\\* EXPECT Ends"},
+		"did you mean Alone?": {
+			`\* Expected violation: Alome`, `\* Expected violation: alome`, `\* expect: fail MCAlone`,
+			`\* Expected violation Alome:`,
+		},
+		"did you mean MCUnlisted?": {"INVARIANT MCUnlisted \\* EXPECT Unlisted"},
+		"did you mean MC_Safe?":    {"INVARIANT MC_Safe \\* expect: fail Safe"},
+		"name one of its":          {`\* Expected violation: Renamed`, `\* Expected violation: None`},
+		`write "\* EXPECT Alone"`:  {`\* EXPECT alone`, `\* expect: alone`},
+		"3: the cfg expects":       {"\\* EXPECT Alone\n\\* EXPECT Ends"},
 	} {
 		for _, comment := range comments {
 			_, err := read(comment)

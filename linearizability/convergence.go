@@ -38,6 +38,13 @@ func (r *Result) noteConvergence(initial Value) {
 				return
 			}
 		}
+		differs := func(read *Operation) bool { return !haveSameResult(read, final[0]) }
+		if i := slices.IndexFunc(final, differs); i >= 0 {
+			r.addNote("the final reads of %s (%s) and of %s (%s) differ",
+				r.Source.clientName(final[0].Client), placeOf(final[0]),
+				r.Source.clientName(final[i].Client), placeOf(final[i]))
+			return
+		}
 		reads += len(final)
 	}
 	subject := "the final read is"
@@ -45,6 +52,14 @@ func (r *Result) noteConvergence(initial Value) {
 		subject = fmt.Sprintf("all %d final reads are", reads)
 	}
 	r.addNote("the reads converge: %s right; %s", subject, weakPromise)
+}
+
+// haveSameResult compares two reads of a counter or of a set.
+func haveSameResult(a, b *Operation) bool {
+	members := func(read *Operation) []string {
+		return slices.Compact(slices.Sorted(slices.Values(read.Output.Values)))
+	}
+	return a.Output.Number == b.Output.Number && slices.Equal(members(a), members(b))
 }
 
 // retractLate corrects the explanation of a set's violation, given the final reads. Suppose that a

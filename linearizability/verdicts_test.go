@@ -160,6 +160,16 @@ func TestNotesTellLateFromLost(t *testing.T) {
 	})
 }
 
+func TestFinalReadsThatDifferDoNotConverge(t *testing.T) {
+	t.Parallel()
+	reads := func(first, second string) string {
+		return "0 :invoke :add 1\n0 :info :add 1\n1 :invoke :read nil\n1 :ok :read " + first +
+			"\n2 :invoke :read nil\n2 :ok :read " + second + "\n"
+	}
+	const differ = `^violation.*the final reads of process 1 .* and of process 2 .* differ`
+	requireReports(t, map[string]string{reads("1", "0"): differ, reads("[1]", "[]"): differ})
+}
+
 func TestAFailedWriteIsNamedInEachModel(t *testing.T) {
 	t.Parallel()
 	failed := func(write string) string { return "9 :invoke :" + write + "\n9 :fail :" + write + "\n" }

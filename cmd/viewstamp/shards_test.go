@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -222,6 +224,44 @@ func TestTheMergeRefusesWhatIsNotOneWholeRun(t *testing.T) {
 	require.NoError(t, packer.Close())
 	status, out := mergeShards(t, files[0], clitest.Write(t, "2.json.gz", packed.String()))
 	require.Equal(t, cli.StatusPassed, status, out)
+}
+
+// With no time, no cfg is searched, but each shard reads its files.
+func TestTheMergeRefusesShardsThatHaveReadDifferentSpecs(t *testing.T) {
+	t.Parallel()
+	const cfg, shared = "INIT Init NEXT Next INVARIANT Inv\n", "---- MODULE Shared ----\n====\n"
+	for _, tc := range []struct{ file, text, want string }{
+		{"Shared.tla", "\ufeff" + strings.ReplaceAll(shared, "\n", "\r\n"), "0 of 2 checks passed"},
+		{"Unused.tla", "---- MODULE Unused ----\n====\n", "0 of 2 checks passed"},
+		{"Shared.tla", shared + "Other", `another version of \S*Shared.tla than shard 1/2`},
+		{"A.cfg", cfg + "CHECK_DEADLOCK FALSE", `another version of \S*A.cfg than shard 1/2`},
+		{"A_new.cfg", cfg, `A_new.cfg, which shard 1/2 has not`},
+	} {
+		dir := t.TempDir()
+		write := func(name, text string) {
+			require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+		}
+		run := func(shard string) string {
+			_, stdout, _ := program.Do(t, "check", dir, "--all", "--time=1ns", "--json", "--shard", shard)
+			return clitest.Write(t, "shard.json", stdout)
+		}
+		write("Shared.tla", shared)
+		for _, name := range []string{"A", "B"} {
+			write(name+".tla", "---- MODULE "+name+" ----\nEXTENDS Shared\n====\n")
+			write(name+".cfg", cfg)
+		}
+		first := run("1/2")
+		write(tc.file, tc.text)
+		_, out := mergeShards(t, first, run("2/2"))
+		assert.Regexp(t, tc.want, out)
+	}
+	const with, without = `,"files":{"A.cfg":"1"}},"checks":[]`, `},"checks":[]`
+	for _, file := range []string{
+		twoShards(t, "check", with, without), twoShards(t, "check", without, with),
+	} {
+		_, out := mergeShards(t, file)
+		assert.Contains(t, out, "SKIPPED: 0 of 0", "a report without digests merges")
+	}
 }
 
 func TestWorkThatCannotBeSplitIsRefused(t *testing.T) {

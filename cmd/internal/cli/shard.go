@@ -70,6 +70,8 @@ type Whole struct {
 	Build string `json:"build"`
 	// Plan is a digest of all jobs, where the command line does not determine them.
 	Plan string `json:"plan,omitempty"`
+	// Files has the SHA-256 of each module and cfg of the user's that the shard has read, by path.
+	Files map[string]string `json:"files,omitempty"`
 	// Coverage holds, for each coverage check, what the whole run must reach and whether this
 	// shard reached it.
 	Coverage map[string]map[string]bool `json:"coverage,omitempty"`

@@ -33,6 +33,8 @@ type question struct {
 	unreadable error
 	// expected is the property whose violation the user's cfg file expects, or "".
 	expected string
+	// path is that of the user's cfg file, and digest is the SHA-256 of its text. Both may be empty.
+	path, digest string
 	// notes are remarks on the cfg file that change no verdict.
 	notes []string
 	// differs lists the modules of --spec that differ in meaning from the embedded ones.
@@ -124,6 +126,7 @@ func (q *question) read(path string, f folder) error {
 		return fmt.Errorf("--cfg: %w", err)
 	}
 	text = string(unixText([]byte(text)))
+	q.path, q.digest = path, digestOf([]byte(text))
 	if strings.TrimSpace(text) == "" && f.Dir != "" {
 		text = "\n" // It asks for the assumptions only. No text at all would stand for no file.
 	} else if strings.TrimSpace(text) == "" {

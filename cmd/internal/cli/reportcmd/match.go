@@ -2,6 +2,8 @@ package reportcmd
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,6 +32,7 @@ func mismatches(shards []shard) []runner.Check {
 func mismatch(shards []shard) (index int, err error) {
 	first, files := shards[0], map[int]string{}
 	modules := map[string]string{}
+	reference := first // It becomes the first shard that has recorded its files.
 	for _, s := range shards {
 		index = min(s.Shard.Index, first.Shard.Count)
 		for _, field := range [][3]string{
@@ -51,6 +54,12 @@ func mismatch(shards []shard) (index int, err error) {
 				other, s.file)
 		}
 		files[index] = s.file
+		if len(reference.Whole.Files) == 0 {
+			reference = s
+		}
+		if err := compareFiles(s, reference); err != nil {
+			return index, err
+		}
 		if s.Spec == nil {
 			continue
 		}
@@ -73,4 +82,27 @@ func mismatch(shards []shard) (index int, err error) {
 			first.Shard.Count, strings.Join(missing, ", "))
 	}
 	return 0, nil
+}
+
+// compareFiles returns an error unless two shards have read the same modules and cfgs. A cfg that
+// only one of them has shifts the shares, so that no shard may check some other cfg.
+func compareFiles(s, other shard) error {
+	own, others := s.Whole.Files, other.Whole.Files
+	if len(own) == 0 {
+		return nil
+	}
+	const remedy = "give all shards the same files"
+	for _, path := range slices.Sorted(maps.Keys(own)) {
+		if others[path] == "" {
+			return fmt.Errorf("shard %s in %s has read %s, which shard %s has not; %s", s.Shard, s.file,
+				path, other.Shard, remedy)
+		} else if others[path] != own[path] {
+			return fmt.Errorf("shard %s in %s has read another version of %s than shard %s; %s", s.Shard,
+				s.file, path, other.Shard, remedy)
+		}
+	}
+	if len(others) > len(own) {
+		return compareFiles(other, s)
+	}
+	return nil
 }

@@ -74,7 +74,8 @@ func (e evidence) accountForUntaken(l *account.Ledger, untaken []string, survey 
 			part.Leave(fmt.Sprintf("never taken, and %s; it is not known whether the action fails "+
 				"there: %.300s", s.clashes[0].text, runner.OneLine(err.Error())))
 		case failed >= 0:
-			part.Leave("never taken, and " + s.clashes[failed].text + "; remove one of the two")
+			part.Leave("never taken, and " + s.clashes[failed].text + "; remove one of the two, or, if " +
+				"the spec compares that value with a log, test the log's event first")
 		default:
 			part.Excuse("never taken; " + s.clashes[0].text)
 		}

@@ -94,6 +94,15 @@ func TestAClashIsASlipOnlyIfItsActionHasFailedThere(t *testing.T) {
 	}
 }
 
+func TestTheAdviceForASlipCuresTheSpecOfALog(t *testing.T) {
+	t.Parallel()
+	status, text := checkSpec(t, "meter")
+	assert.Equal(t, cli.StatusUndecided, status, text)
+	assert.Contains(t, text, "test the log's event first")
+	status, text = checkSpec(t, "meter --set TestsEventFirst=TRUE")
+	assert.Equal(t, cli.StatusPassed, status, text)
+}
+
 func TestMutantsSayWhatAPassIsWorth(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{

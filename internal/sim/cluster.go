@@ -311,7 +311,7 @@ func (c *Cluster) FinishExecute(replica int) {
 	id := m.executes[0]
 	m.executes = slices.Delete(m.executes, 0, 1)
 	p := m.disk.read(id)
-	if p == nil && c.forked && m.disk.knows(id) {
+	if p == nil && (c.forked && m.disk.knows(id) || m.disk.hasRotten(id)) {
 		c.Input(replica, vsr.NotExecuted{ID: id})
 		return
 	}

@@ -133,6 +133,13 @@ func (d *disk) knows(id wire.PrepareID) bool {
 	})
 }
 
+// hasRotten reports whether a record of a prepare has become unreadable.
+func (d *disk) hasRotten(id wire.PrepareID) bool {
+	return slices.ContainsFunc(d.records, func(r *walRecord) bool {
+		return r.rotten && r.prepare != nil && r.prepare.Prepare.Header.ID() == id
+	})
+}
+
 // read returns a durable prepare by its identity (R3), or nil.
 func (d *disk) read(id wire.PrepareID) *wire.Prepare { return d.bodies[id] }
 

@@ -160,12 +160,17 @@ func (e evidence) triggerOfViolation() string {
 	if e.tree == nil {
 		return ""
 	}
+	return e.trigger(e.configOfViolation().Roots(e.tree, e.module,
+		"SPECIFICATION", "INIT", "NEXT", "CONSTANT", tlccfg.Invariant, tlccfg.Property)...)
+}
+
+// configOfViolation returns the cfg without the properties that the counterexample is not about.
+func (e evidence) configOfViolation() tlccfg.Config {
 	violated := strings.Split(e.run.Property, ",")
 	if e.run.Property != tlc.Deadlock && !slices.Contains(e.config.Checked(), violated[0]) {
 		violated = e.config.Names(tlccfg.Property) // Of a property []P, TLC names P.
 	}
-	return e.trigger(e.config.Only(violated...).Roots(e.tree, e.module,
-		"SPECIFICATION", "INIT", "NEXT", "CONSTANT", tlccfg.Invariant, tlccfg.Property)...)
+	return e.config.Only(violated...)
 }
 
 // trigger names what TLC may have evaluated wrongly below some roots, or returns "".

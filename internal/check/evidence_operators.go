@@ -64,6 +64,25 @@ func (e evidence) unsoundOperator() (reason string) {
 	return reason
 }
 
+// aboutRandomness returns the note for a counterexample of a spec that draws random values, and ""
+// for any other spec.
+func (e evidence) aboutRandomness() (note string) {
+	if e.tree == nil {
+		return ""
+	}
+	e.walk(func(n *sany.Node) bool {
+		operator := e.tree.Operator(n)
+		if name := operator.Standard(); name == "RandomElement" ||
+			name != "" && operator.Body().Module() == "Randomization" {
+			note = cmp.Or(note, fmt.Sprintf("%s uses %s, so TLC has tried only some of the steps, and "+
+				"can report a deadlock in a state that has a successor "+
+				"(https://github.com/tlaplus/tlaplus/issues/498); use \\E to try them all", n.Where(), name))
+		}
+		return note == ""
+	}, e.roots("SPECIFICATION", "INIT", "NEXT", "CONSTANT")...)
+	return note
+}
+
 // registerOf returns the name in a call such as TLCGet("level"), or "" for a numbered register. It
 // returns "?" if the argument is anything but a literal, a sum, or a definition of one.
 func (e evidence) registerOf(call *sany.Node) string {

@@ -100,6 +100,7 @@
 //     falsely.
 //   - A PlusCal translation without a checksum differs from what the algorithm translates to.
 //   - The module uses an operator whose text is a placeholder for Java code that is missing.
+//   - An INSTANCE keeps a definition that the cfg replaces.
 //   - The module has the trigger of a known defect of the TLC that ran.
 //
 // # Distributed mode

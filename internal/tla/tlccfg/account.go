@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -32,26 +33,36 @@ func (c Config) Enter(l *account.Ledger) []*account.Part {
 // which several modules share. But MaxStep = 5 was meant to override MaxSteps == 2, and TLC would
 // search within the wrong bound.
 func (c Config) AccountForConstants(l *account.Ledger, tree *sany.Tree, module string) {
+	instances := sync.OnceValue(func() instances { return c.instancesIn(tree, module) })
 	for _, k := range c.Constants() {
 		value := c.Text[k.value[0].At:k.value[len(k.value)-1].End()]
 		part := l.Enter("CONSTANT", k.Name+" "+k.sign.Text+" "+value, "")
 		target := cmp.Or(k.module(), module)
-		if tree == nil || tree.Symbols(target)[k.symbol()] != "" || c.declaresModelValue(k) {
-			part.Check()
+		if part.Check(); tree == nil {
 			continue
 		}
-		c.accountForStray(part, k, constantsOf(tree, target))
+		switch entry := tree.Entry(tree.Symbols(target)[k.symbol()]); {
+		case entry.IsDefinition():
+			if reason := instances().ignores(k, entry); reason != "" {
+				part.Invalidate(reason)
+			}
+		case entry.Tag() == "" && !c.declaresModelValue(k):
+			c.accountForStray(part, k, tree, target)
+		}
 	}
 }
 
 // accountForStray accounts for an assignment to none of the module's names.
-func (c Config) accountForStray(part *account.Part, k Constant, names []string) {
+func (c Config) accountForStray(part *account.Part, k Constant, tree *sany.Tree, module string) {
 	const reason = "the module has no such name, so TLC ignores it; "
-	assigned := lists.Map(c.Constants(), Constant.symbol)
+	names, assigned := constantsOf(tree, module), lists.Map(c.Constants(), Constant.symbol)
 	for _, name := range names {
 		withoutInstance := name[strings.LastIndex(name, "!")+1:]
 		isOverridden := slices.Contains(assigned, name) || slices.Contains(c.Replacements(), name)
 		if k.Value != k.Name && !isOverridden && suggest.IsNear(k.symbol(), withoutInstance) {
+			if name != withoutInstance {
+				name = k.in(tree.Entry(tree.Symbols(module)[name]))
+			}
 			part.Invalidate(reason + "write " + name + ", or remove the line")
 			return
 		}

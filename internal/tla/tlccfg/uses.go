@@ -29,9 +29,15 @@ func (c Config) Replaced(tree *sany.Tree, module string) map[*sany.Node]*sany.No
 	symbols, replaced := tree.Symbols(module), map[*sany.Node]*sany.Node{}
 	for _, k := range c.Constants() {
 		entry := tree.Entry(tree.Symbols(cmp.Or(k.module(), module))[k.Name])
-		replaced[entry] = nil
-		if k.sign.Text == "<-" {
-			replaced[entry] = tree.Entry(symbols[k.value[len(k.value)-1].Text])
+		entries := []*sany.Node{entry}
+		if k.module() != "" && entry.IsDefinition() {
+			entries = copiesOf(tree, entry)
+		}
+		for _, entry := range entries {
+			replaced[entry] = nil
+			if k.sign.Text == "<-" {
+				replaced[entry] = tree.Entry(symbols[k.value[len(k.value)-1].Text])
+			}
 		}
 	}
 	return replaced

@@ -86,6 +86,11 @@ func (v *verdict) onMessage(m message) {
 	case codeInvariantInitial, codePropertyInitial:
 		headline, state, _ := strings.Cut(m.text, "\n")
 		v.violated(headline)
+		// Of a property Init /\ [][Next]_v, TLC names the Init, which is not the user's own.
+		isListed := slices.Contains(v.config.Names(tlccfg.Property), o.Property)
+		if m.code == codePropertyInitial && !isListed {
+			o.Property = v.anyProperty()
+		}
 		v.step("", state)
 	case codeTemporalViolated:
 		o.TemporalViolation = true

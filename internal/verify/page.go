@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/judge/export"
@@ -69,10 +71,15 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 	violated := export.Failure{
 		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
 	}
-	if page.Loop > 0 {
-		if err := explainStall(&violated, found, trace.Header.Mutant, page.Loop); err != nil {
-			return page, nil, err
-		}
+	mutant, err := describeMutant(found, trace.Header.Mutant)
+	if err != nil {
+		return page, nil, err
+	}
+	page.Rule = ruleName.FindString(mutant)
+	if page.Loop == 0 {
+		violated.Why = strings.TrimSpace(violated.Why + "\n" + mutant)
+	} else if err := explainStall(&violated, found, mutant, page.Loop); err != nil {
+		return page, nil, err
 	}
 	refused.Why = "Only the mutant " + trace.Header.Mutant + " allows it.\n" + refused.Why
 	switch {
@@ -87,6 +94,21 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 		page.Failures = []export.Failure{violated, refused}
 	}
 	return page, trace, nil
+}
+
+var ruleName = regexp.MustCompile(`\bR\d+\b`)
+
+// describeMutant returns a sentence with the rule that a mutant breaks, or "" if bug is empty.
+func describeMutant(found *check.Counterexample, bug string) (string, error) {
+	if bug == "" {
+		return "", nil
+	}
+	module := "VSR"
+	if found.Core != nil {
+		module = "Core"
+	}
+	text, err := check.DescribeMutant(module, bug)
+	return text + ".", err
 }
 
 // quorumSizes returns the quorums of the correct models, by the number of voters.

@@ -13,12 +13,8 @@ import (
 
 // explainStall makes f the failure of a behaviour of VSR that never makes the required progress.
 // The states of found.VSR from index loop on repeat forever.
-func explainStall(f *export.Failure, found *check.Counterexample, bug string, loop int) error {
+func explainStall(f *export.Failure, found *check.Counterexample, mutant string, loop int) error {
 	property, err := check.DescribeProperty("VSR", found.Property)
-	if err != nil {
-		return err
-	}
-	mutant, err := check.DescribeMutant("VSR", bug)
 	if err != nil {
 		return err
 	}
@@ -32,7 +28,7 @@ func explainStall(f *export.Failure, found *check.Counterexample, bug string, lo
 		ending = "That never happens. The run stays in its last state forever, because none of the " +
 			"steps that fairness requires is possible."
 	}
-	lines := []string{"Required by " + property + ".", ending, mutant + ".", "At the end:"}
+	lines := []string{"Required by " + property + ".", ending, mutant, "At the end:"}
 	for r := range last.Replicas() {
 		lines = append(lines, replicaText(last, r))
 	}

@@ -29,6 +29,10 @@ func (c claim) fitsTimer() bool {
 
 // fitsClass checks the classes of a prepare whose words a frame can contradict.
 func (c claim) fitsClass(is *frame) bool {
+	isStored := is.Message != nil && c.now.has(c.Op, letter(is.Message.Request))
+	if c.Detail == "stored" || isStored && (c.Word == "is_primary" || c.Word == "not_normal") {
+		return isStored && c.Detail == "stored"
+	}
 	fits, isKnown := map[string]bool{
 		"gap":        !c.now.stores(c.Op),
 		"duplicate":  c.old.stores(c.Op),

@@ -176,7 +176,14 @@ var factsOfAnyRun = map[string]func(c claim) bool{
 	"recovers": func(c claim) bool { return c.now.is("recovering", c.View) },
 	"follows": func(c claim) bool {
 		isVoter := slices.Contains(c.now.voters, c.Replica)
-		return c.adopts() && c.now.primary == c.Peer && isVoter == (c.Word == "backup")
+		return c.adopts() && c.now.primary == c.Peer && isVoter == (c.Word == "backup") &&
+			c.after[c.Peer].view >= c.View
+	},
+	"serves": func(c claim) bool {
+		return c.adopts() && slices.Contains(c.now.voters, c.Replica) == (c.Word == "backup")
+	},
+	"behind": func(c claim) bool {
+		return c.actor().primary == c.Peer && c.after[c.Peer].view == c.View && c.View < c.actor().view
 	},
 	"sends": claim.sends,
 	"holders": func(c claim) bool {
@@ -437,7 +444,12 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 		})
 	},
 	"finishes": func(c claim, _, is *frame) bool {
-		return is.Kind == "execute" && is.Replica == c.Replica
+		isNextLost := c.old.executed < len(c.old.log) && !c.old.stores(c.old.executed+1)
+		return is.Kind == "execute" && is.Replica == c.Replica && !isNextLost
+	},
+	"unreadable": func(c claim, _, is *frame) bool {
+		return is.Kind == "execute" && is.Replica == c.Replica && !c.old.stores(c.Op) &&
+			c.now.executed == c.Op-1
 	},
 	"sealed": func(c claim, was, is *frame) bool {
 		return c.now.view == c.View && is.Replicas[c.Replica].Sealed && !was.Replicas[c.Replica].Sealed

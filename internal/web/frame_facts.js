@@ -87,6 +87,14 @@ function timerOf(f, before, sent) {
   return TIMER_OF_MESSAGE[sent[0].kind];
 }
 
+/** A step of a state machine in which its replica records nothing. @type {(before: Frame, replica: number) => Fact} */
+function executionFact(before, replica) {
+  const { executed, base, log } = before.replicas[replica];
+  return log[executed - base]?.body === "corrupt"
+    ? { kind: "unreadable", replica, op: `${executed + 1}`, topic: "WalkExecute" }
+    : { kind: "finishes", replica, topic: "WalkExecute" };
+}
+
 /**
  * What has set a step off: a message, a request, a timer or the state machine.
  * @type {(f: Frame, before: Frame, sent: Message[]) => Fact[]}
@@ -111,8 +119,7 @@ function causeFacts(f, before, sent) {
     const requests = numbers.map((i) => ({ request: letter(i + 1), peer: replica, topic }));
     return [...requests.map((fields) => ({ kind: "requests", ...fields })), ...down];
   }
-  if (f.kind === "execute")
-    return hasEvents ? [] : [{ kind: "finishes", replica, topic: "WalkExecute" }];
+  if (f.kind === "execute") return hasEvents ? [] : [executionFact(before, replica)];
   if (f.kind === "restart") return [];
   if (f.kind === "idle") return [{ kind: "idle", topic: "Network" }];
   if (!hasEvents && sent.length === 0) return [{ kind: "silent", replica, topic: "Network" }];
@@ -153,6 +160,10 @@ function eventFacts(f) {
     if (e.args.reason === "unknown_op" && acknowledged <= committed) fact.op = `${acknowledged}`;
     if (e.action === "ClientRequest") fact.request = letter(Number(e.args.request));
     if (e.action === "Refuse") fact.detail = refusalDetail(f, e);
+    const entry = log[Number(e.args.op) - base - 1],
+      isStored = entry?.body === "stored" && entry.request === f.message?.request;
+    // These classes depend on the replica's role alone, so they also cover a body that it has.
+    if (isStored && /^(is_primary|not_normal|transferring)$/.test(e.args.class)) fact.detail = "stored";
     if (e.action === "Refuse" && f.message) fact.message = named(f.message);
     if (e.action === "Refuse" && f.kind === "request") fact.request = letter(f.requests.length);
     if (e.action === "Refuse" || e.action === "Admit") fact.topic = undefined;
@@ -161,7 +172,7 @@ function eventFacts(f) {
       return [fact, { kind: "awaits", replica: e.replica, op: `${next}` }];
     const role = { status, view, primary, isVoter: true };
     return needsRole(e.action) && !(e.action === "Refuse" && fact.op)
-      ? [fact, ...roleFacts(e.replica, role)]
+      ? [fact, ...roleFacts(e.replica, role, f.replicas[primary].view)]
       : [fact];
   });
 }

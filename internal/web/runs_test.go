@@ -60,6 +60,7 @@ type step struct {
 
 type message struct {
 	ID, From, To, View, Op int
+	Request                int
 	Ops                    []int
 	Kind, Seal             string
 	Granted, Untrusted     bool

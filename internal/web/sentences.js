@@ -27,7 +27,7 @@
  * @property {string} [request] its letter
  * @property {string[]} [entries] the names of the log entries from op on
  * @property {string} [word] a role, a reason, a timer, or the text of a command or of a failure
- * @property {string} [detail] a key of DETAILS
+ * @property {string} [detail] a key of DETAILS, or "stored" for a prepare that its receiver has
  * @property {Named} [message]
  */
 /** @typedef {{text: string, topic: string, facts: Fact[]}} Sentence */
@@ -173,7 +173,9 @@ const ACTIONS = {
   RepairHeader: (f) => `receives the header of ${opOf(f)}`,
   RepairHeaders: () => "receives earlier headers of its log",
   RaiseHead: (f) => `extends its log to ${opOf(f)}`,
-  Admit: (f) => lookUp(CLASSES, f.word)?.(f) ?? `classifies ${opOf(f)} as "${f.word}"`,
+  Admit: (f) =>
+    lookUp(CLASSES, f.detail === "stored" ? "duplicate" : f.word)?.(f) ??
+    `classifies ${opOf(f)} as "${f.word}"`,
   Refuse: refusalOf,
   ReceiveRead: () => "receives a read",
   ConfirmReads: (f) => `confirms for a read that it is in view ${f.view}`,
@@ -229,9 +231,11 @@ const DEEDS = {
   loses: (f) => `no longer has ${lostOpsOf(f)} in its log`,
   awaits: (f) => `does not have ${opOf(f)} yet`,
   finishes: () => "hears that its state machine has finished an op",
+  unreadable: (f) => `cannot read the body of ${opOf(f)}, and does not execute it`,
   sealed: (f) => `now knows that view ${f.view} is sealed`,
   leads: (f) => `is the primary of view ${f.view}`,
   follows: (f) => `is a ${f.word} of r${f.peer} in view ${f.view}`,
+  serves: (f) => `is a ${f.word} in view ${f.view}`,
   changes: (f) => `is changing to view ${f.view}`,
   recovers: (f) => `is recovering in view ${f.view}`,
   crashes: () => "crashes",
@@ -272,7 +276,8 @@ const STATEMENTS = {
   acknowledged: (f) =>
     `Op ${f.op} needs ${f.count} acknowledgements, and has ${f.replicas?.length}: ` +
     `from ${listed(f.replicas)}`,
-  uncommitted: (f) => `Op ${f.op} is not committed yet`,
+  uncommitted: (f) => `r${f.peer} has not committed op ${f.op} yet`,
+  behind: (f) => `That view belongs to r${f.peer}, which is in view ${f.view}`,
   tie: (f) => `These ${f.count} votes have the same log view and length, so they tie`,
   longestWins: (f) =>
     `These ${f.count} votes have log view ${f.view}, and the longest log wins: ${sharedLogOf(f)}`,
@@ -338,14 +343,20 @@ export const needsRole = (action) =>
  * The role of a replica, unless its status is unknown or its view has no primary.
  * @param {number} replica
  * @param {{status: string, view: number, primary: number, isVoter: boolean}} state
+ * @param {number} [viewOfPrimary] the view in which that primary is, if it is known
  * @returns {Fact[]}
  */
-export function roleFacts(replica, { status, view, primary, isVoter }) {
+export function roleFacts(replica, { status, view, primary, isVoter }, viewOfPrimary = view) {
   if (status === "view_change") return [{ kind: "changes", replica, view }];
   if (status === "recovering") return [{ kind: "recovers", replica, view }];
   if (status !== "normal" || primary < 0) return [];
   if (replica === primary) return [{ kind: "leads", replica, view }];
-  return [{ kind: "follows", replica, view, peer: primary, word: isVoter ? "backup" : "learner" }];
+  const word = isVoter ? "backup" : "learner";
+  if (viewOfPrimary >= view) return [{ kind: "follows", replica, view, peer: primary, word }];
+  return [
+    { kind: "serves", replica, view, word },
+    { kind: "behind", peer: primary, view: viewOfPrimary },
+  ];
 }
 
 /** Two successive facts about one replica share a sentence. @type {(facts: Fact[]) => Sentence[]} */

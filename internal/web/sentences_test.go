@@ -140,7 +140,11 @@ var wordings = map[string]string{
 		"Op 1 needs 2 acknowledgements, and has 2: from r0 and r1.",
 	"request\nrequest\nstep n=4\nlose prepare_ok from=r1 to=r0 op=1\n" +
 		"lose prepare_ok from=r2 to=r0 op=1\nstep": "r0 receives a PrepareOK for op 2 from r1. " +
-		"Op 2 needs 2 acknowledgements, and has 2: from r0 and r1. Op 1 is not committed yet.",
+		"Op 2 needs 2 acknowledgements, and has 2: from r0 and r1. r0 has not committed op 1 yet.",
+	"request\nstep n=3\nrot r0 op=1\nstep": "r0 cannot read the body of op 1, and does not " +
+		"execute it.",
+	"request\nstep n=10\nrot r0 op=1\nstep\nreceive request_prepares from=r0 to=r1 copy\n" +
+		"step n=3": "r0 receives a RepairPrepare for op 1 from r1 and already stores op 1.",
 	"cut r0 r1\ncut r0 r2\n" + strings.Repeat("request to=r0\n", 12) + "step n=28": "r0 acts on " +
 		"its retransmission timer and sends r1 and r2 a Prepare for each of ops 1 to 12.",
 	"timeout r1\ncrash r0\nrestart r0\ntimeout r0\n" +
@@ -198,6 +202,36 @@ func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 	for seed := range sessions {
 		text := randomSession(t, seed)
 		runs = append(runs, sessionRun(t, text, text))
+	}
+	requireTrue(t, runs)
+}
+
+// Whenever a user presses Corrupt, the replica fetches the body, and the request is answered.
+func TestCorruptionAtAnyStepOfARequestIsRepaired(t *testing.T) {
+	t.Parallel()
+	const steps = 16 // By then, each replica has executed the request.
+	var runs []run
+	for _, defect := range []string{"", " mutant=nack_faulty"} {
+		start := "cluster server stepwise" + defect + "\nrequest to=r0\n"
+		_, plain := play(t, start+strings.Repeat("step\n", steps)+"----\n")
+		for at, f := range plain[1:] {
+			for r, s := range f.replicas() {
+				if !s.stores(1) {
+					continue
+				}
+				text := start + strings.Repeat("step\n", at) + fmt.Sprintf("rot r%d op=1\n", r) +
+					"step n=40\n----\n"
+				runs = append(runs, sessionRun(t, text, text))
+				frames := runs[len(runs)-1].steps[0].frames
+				last := frames[len(frames)-1]
+				assert.Empty(t, last.Broken, text)
+				assert.Equal(t, []string{"answered"}, last.Requests, text)
+				assert.True(t, every(last.replicas(), func(s replica) bool {
+					return s.stores(1) && s.executed == 1
+				}), text)
+			}
+		}
+		assert.True(t, every(plain[steps+1].replicas(), func(s replica) bool { return s.executed == 1 }))
 	}
 	requireTrue(t, runs)
 }

@@ -89,7 +89,11 @@ export function sentencesOfStep(data, steps, s) {
   const facts = [actionFact(s, { view, hasChosen, lacksBody })];
   if (data.logs && s.before && action !== "StallTruncate")
     facts.push(...lossFacts(replica, data.logs[s.before.number - 1], data.logs[s.number - 1]));
-  if (needsRole(action)) facts.push(...roleFacts(replica, { ...s, isVoter: voters.includes(replica) }));
+  if (needsRole(action)) {
+    // Only a counterexample has every step of every replica, in the order in which they happened.
+    const ofPrimary = data.logs && steps.slice(0, s.number).findLast((o) => o.replica === s.primary);
+    facts.push(...roleFacts(replica, { ...s, isVoter: voters.includes(replica) }, ofPrimary?.view));
+  }
   for (const name of data.sends?.[s.number - 1] ?? [])
     facts.push({ kind: "sends", replica, message: { name } });
   if (data.logs && action === "PrimaryCommit") facts.push(...holderFacts(data.logs, steps, s));

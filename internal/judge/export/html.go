@@ -30,6 +30,11 @@ type Failure struct {
 type Page struct {
 	// Failures are marked, and the page opens at the first in this list.
 	Failures []Failure `json:"failures,omitempty"`
+	// Rule is the rule that a counterexample's mutant breaks, such as R12, or "". The violated
+	// property links to it in place of the property's own rule, which the run may obey.
+	Rule string `json:"-"`
+	// Undecided is the reason of an undecided verdict on the trace, or "".
+	Undecided string `json:"undecided,omitempty"`
 	// Offset is added to each step's number. It is 1 for a counterexample, whose listing counts
 	// the initial state. The page then highlights the messages that have a part in the violation.
 	Offset int `json:"offset"`
@@ -104,6 +109,9 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 	references, err := web.References(viewstamp.Sources())
 	if err != nil {
 		return fmt.Errorf("write page: %w", err)
+	}
+	if property := t.Header.Violates; p.Rule != "" {
+		references[property] = web.WithRule(viewstamp.Sources(), references[property], p.Rule)
 	}
 	data := pageData{
 		Page: p, Replicas: t.Replicas(), Founders: t.Header.Replicas, Groups: groupsOf(t),

@@ -197,3 +197,11 @@ func Errored(name, engine, reproduce string, err error) Check {
 	c.Fail("%v", err)
 	return c
 }
+
+// ReasonIfUndecided returns the reason of an undecided check, and "" for any other.
+func (c *Check) ReasonIfUndecided() string {
+	if c.Status != Undecided {
+		return ""
+	}
+	return c.Reason
+}

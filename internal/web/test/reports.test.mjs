@@ -70,6 +70,23 @@ describe("the trace page", { skip }, () => {
     assert.match(await text("#dialog"), /Log and log view change together/);
   });
 
+  it("links the rule that the mutant breaks", async () => {
+    await visit(["check", "--bug", "dvc_drops_hollow"]);
+    assert.match(await text("#detail .failure"), /R12: a vote forgets.*RuleR12TLA/);
+  });
+
+  it("shows the reason of an undecided verdict, and no failure", async () => {
+    const [whole, cut] = [join(folder, "n1.jsonl"), join(folder, "n2.jsonl")];
+    writeFileSync(whole, '{"action":"Timeout","args":["n1"]}\n{"action":"Count","args":["n1",{"src":"n2"}]}\n');
+    writeFileSync(cut, '{"action":"Gra');
+    await visit(["trace", "conform", "--spec", "examples/election", whole, cut]);
+    assert.match(await text("#undecided"), /^Undecided: .*is cut off/);
+    assert.doesNotMatch(await page.locator("body").innerText(), /✕|does not allow/);
+    const colourOf = (query) => page.locator(query).evaluate((e) => getComputedStyle(e).backgroundColor);
+    assert.equal(await colourOf("#detail .failure"), await colourOf("#undecided"));
+    await requireDarkAndNarrow("undecided");
+  });
+
   it("draws a run of Core, and labels the message that loses the op", async () => {
     const file = join(folder, "core.html");
     assert.equal(viewstamp("check", "--bug", "core_no_nonce", "--html", file).status, 0);

@@ -155,7 +155,7 @@ func (c conformance) judge(
 		run.check.Name = "conform/" + logs.path
 	}
 	c.settle(&run.check, run.result.Account)
-	run.result.Status = run.check.Status
+	run.result.Status, run.result.Reason = run.check.Status, run.check.Reason
 	return run, nil
 }
 

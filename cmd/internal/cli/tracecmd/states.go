@@ -64,7 +64,7 @@ func (t *tool) conformFile(
 		}
 	}
 	trace.Path = path
-	var page export.Page
+	page := export.Page{Undecided: c.ReasonIfUndecided()}
 	if c.Status == runner.Failed {
 		page.Failures = []export.Failure{{
 			Step: max(c.Step, 1), Title: "The checker rejects this step", Why: c.Reason + "\n" + c.Detail,

@@ -17,6 +17,9 @@ type Page struct {
 	Failure string
 	// Goal is the title of the mark on a last step that reaches a goal. It is empty for none.
 	Goal string
+	// Undecided is the reason of an undecided verdict, or "". The page then shows its marks as open
+	// questions.
+	Undecided string
 	// Rejected lists the lines of a log that cannot follow the last step.
 	Rejected []Rejection
 	// Others are the findings in other runs, which belong to no step of this one.
@@ -111,6 +114,7 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 		"lanes": d.lanes, "replicas": len(d.lanes), "founders": len(d.lanes), "offset": offset,
 		"groups": []string{"0"}, "fields": []string{}, "events": d.events, "messages": d.messages,
 		"failures": d.failures, "goal": p.Goal, "others": p.Others, "references": map[string]any{},
+		"undecided": p.Undecided,
 		"run": map[string]any{
 			"steps": d.steps, "sources": d.sources, "loop": loop, "rows": d.rows,
 		},

@@ -69,7 +69,9 @@ func (r *Result) recentChanges(spec *stepper.Stepper) (map[string][]string, erro
 // nil for logs that were not rejected, and if it cannot get the states. The evaluator may be
 // unusable afterwards.
 func Explain(spec *stepper.Stepper, r *Result) (*explain.Explanation, explain.Page) {
-	page := explain.Page{Title: "A run of " + spec.Module, About: r.about()}
+	page := explain.Page{
+		Title: "A run of " + spec.Module, About: r.about(), Undecided: r.reasonIfUndecided(),
+	}
 	if len(r.Blocked) == 0 {
 		return nil, page
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/internal/web"
 )
 
@@ -52,7 +53,7 @@ func WritePage(w io.Writer, page explain.Page, r *Result) error {
 		"lanes": append([]string{}, lanes...), "replicas": len(lanes), "founders": len(lanes),
 		"offset": 0, "groups": []string{"0"}, "fields": append([]string{}, fields...), "events": events,
 		"messages": []any{}, "failures": failures, "references": map[string]any{},
-		"others": page.Others,
+		"others": page.Others, "undecided": r.reasonIfUndecided(),
 	})
 }
 
@@ -61,6 +62,9 @@ func WritePage(w io.Writer, page explain.Page, r *Result) error {
 func (r *Result) mark(blocked int) (title string, why []string) {
 	b := r.Blocked[blocked]
 	title = "The spec does not allow this step"
+	if r.Status == runner.Undecided {
+		title = "The search has not explained this step"
+	}
 	if b.WaitsFor != nil {
 		title = "This step only waits for " + b.WaitsFor.Where()
 	}
@@ -69,6 +73,13 @@ func (r *Result) mark(blocked int) (title string, why []string) {
 		why = append(why, r.doubts...)
 	}
 	return title, why
+}
+
+func (r *Result) reasonIfUndecided() string {
+	if r.Status != runner.Undecided {
+		return ""
+	}
+	return r.Reason
 }
 
 func (r *Result) about() string {

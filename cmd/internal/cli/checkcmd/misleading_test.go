@@ -1,0 +1,56 @@
+package checkcmd_test
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+)
+
+func TestAReplacementThatAnInstanceHidesIsNoPass(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"instanced": {cli.StatusUndecided, "write Limit <- [Count] Large", ""},
+	})
+}
+
+func TestAPropertyThatForbidsTheFirstStateIsNamed(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"late-start": {cli.StatusFailed, "Refines is violated in state 1", "Init is violated"},
+	})
+}
+
+func TestEachUndecidedVerdictHasItsReasonOnItsPage(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{
+		"always-in-spec --cfg Fails", "always-in-spec --cfg Holds --reach x=1",
+		"lock --cfg Nothing --simulate --walks 5",
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			file := filepath.Join(t.TempDir(), "page.html")
+			status, text := checkSpec(t, line, "--json", "--html", file)
+			require.Equal(t, cli.StatusUndecided, status, text)
+			report, _, _ := strings.Cut(text, "\n")
+			reason, err := json.Marshal(clitest.Checks(t, report)[0].Reason)
+			require.NoError(t, err)
+			page := clitest.Read(t, file)
+			assert.True(t, strings.Contains(page, `"undecided":`+string(reason)), "%s", reason)
+			assert.False(t, strings.Contains(page, ` does not hold"`))
+		})
+	}
+}
+
+func TestTheDeadlockOfARandomSpecMayBeFalse(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"dice": {cli.StatusFailed, "note: Dice.tla:6 uses RandomElement", "--no-deadlock"},
+	})
+}

@@ -82,10 +82,20 @@ func (r *Report) Do(ctx context.Context, sections []runner.Section, jobs int) {
 }
 
 // Add takes up a check and prints its row.
-func (r *Report) Add(c runner.Check) {
+func (r *Report) Add(c runner.Check) { r.AddEarly(c, func(*runner.Check) {}) }
+
+// AddEarly is [Report.Add] for a check whose verdict is final, but whose detail takes more work. It
+// prints the row, calls complete, and then prints the detail.
+func (r *Report) AddEarly(c runner.Check, complete func(*runner.Check)) {
 	if c.Figures == nil {
 		c.Figures = runner.Figures{}
 	}
+	isHidden := c.Minor && !r.Minor && c.Status == runner.Passed
+	if !c.NotBegun && !r.JSON && !r.Quiet && !isHidden {
+		r.Bar.Clear()
+		r.print(Row(c))
+	}
+	complete(&c)
 	if r.Relocate != nil {
 		r.relocations[len(r.Checks)] = r.Relocate
 	}
@@ -96,12 +106,11 @@ func (r *Report) Add(c runner.Check) {
 		return
 	case r.JSON, r.Quiet:
 		return
-	case c.Minor && !r.Minor && c.Status == runner.Passed:
+	case isHidden:
 		r.hidden.Add(account.Ledger{Parts: c.Supplied})
 		return
 	}
 	r.Bar.Clear()
-	r.print(Row(c))
 	switch {
 	case !r.Details && c.Status == runner.Passed:
 		r.printAccount(account.Ledger{Parts: c.Supplied})

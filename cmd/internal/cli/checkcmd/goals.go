@@ -64,15 +64,17 @@ func (a *answers) addGoals(
 	var unreached []explain.Other
 	for _, result := range results {
 		c := result.Check
-		if len(c.Supplied) > 0 && firstMiss != nil { // All missed goals have the same untaken actions.
-			c.Detail, c.Supplied = "", firstMiss.Supplied
-		} else if len(c.Supplied) > 0 {
-			a.addGuards(ctx, q, &c)
-			firstMiss = &c
-		}
 		c.Name, c.Engine, c.Goal = "reach/"+q.cfg.Name, runner.EngineTLC, result.Text
 		c.Module, c.Seconds, c.Reproduce = q.cfg.Module, seconds, a.reproduce(q, runner.EngineTLC)
-		a.report.Add(c)
+		a.report.AddEarly(c, func(c *runner.Check) {
+			if len(c.Supplied) > 0 && firstMiss != nil { // All missed goals have the same untaken actions.
+				c.Detail, c.Supplied = "", firstMiss.Supplied
+			} else if len(c.Supplied) > 0 {
+				a.addGuards(ctx, q, c)
+				firstMiss = c
+			}
+		})
+		c = a.report.Checks[len(a.report.Checks)-1]
 		if result.Run != nil {
 			page := explain.Page{
 				Title: "A run of " + q.cfg.Module, About: cmp.Or(c.Reason, c.Detail),

@@ -48,6 +48,14 @@ func TestEachUndecidedVerdictHasItsReasonOnItsPage(t *testing.T) {
 	}
 }
 
+func TestAFurtherSearchEndsAtItsBoundOfStates(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"two-limits":              {cli.StatusFailed, "not decided: High (--keep-going searches on)", ""},
+		"two-limits --keep-going": {cli.StatusFailed, "these hold: High", "not decided"},
+	})
+}
+
 func TestTheDeadlockOfARandomSpecMayBeFalse(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{

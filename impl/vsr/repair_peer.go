@@ -12,6 +12,9 @@ type peerRotation struct {
 	view  wire.View
 	op    wire.Op // the first op of the last request, 0 if there was none
 	asked int     // how many requests in this view began with that op
+	// passed is the last op of a window that each peer was asked for, if a lost body lies above it.
+	// Otherwise it is 0.
+	passed wire.Op
 }
 
 // begin records the first op of the next request. The rotation restarts if that op has changed,

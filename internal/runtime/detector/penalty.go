@@ -39,11 +39,15 @@ type penalty struct {
 	missed bool
 }
 
+func (p *penalty) isNewBoot(probed *wire.Incarnation) bool {
+	return probed != nil && *probed != p.incarnation
+}
+
 // restartedUnnoticed reports whether a recovery probe reveals a restart that the detector had not
 // noticed. absent is true while the node has no route or has announced a shutdown.
 func (p *penalty) restartedUnnoticed(probed *wire.Incarnation, absent bool) bool {
 	p.missed = p.missed || absent
-	if probed == nil || *probed == p.incarnation {
+	if !p.isNewBoot(probed) {
 		return false
 	}
 	unnoticed := !p.missed
@@ -94,13 +98,14 @@ func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
 	} else {
 		d.settling = c.linkTicks()
 	}
+	majorityWasFit := majorityIsFit && !d.hasRestart()
 	for node := range d.members.All {
 		p, r := &d.penalties[node], &d.routes[node]
 		lostRoute := r.met && r.unrouted == 1
 		absent := r.unrouted > 0 || now.Leaving.Has(node)
 		lostRoute = p.restartedUnnoticed(d.incarnations[node].Load(), absent) || lostRoute
 		p.routeLost = lostRoute || p.routeLost && p.due > 0
-		if !majorityIsRouted || !majorityIsFit && !p.routeLost {
+		if !majorityIsRouted || !majorityWasFit && !p.routeLost {
 			p.cancel()
 		}
 		if !majorityIsRouted || !now.Up.Has(node) && !lostRoute || now.Leaving.Has(node) {
@@ -127,6 +132,18 @@ func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
 		d.recovering = c.recoveryTicks()
 	}
 	now.Degraded = atFault && d.recovering > 0
+}
+
+// hasRestart reports whether a recovery probe has just revealed a boot. Suppose that node 0 depends
+// on node 2 as a relay, and node 2 crashes and returns at once. Node 0 is then unfit for a moment,
+// while node 2 still counts as fit by its last heartbeat. That is no lapse of node 0.
+func (d *Detector) hasRestart() bool {
+	for node := range d.members.All {
+		if d.penalties[node].isNewBoot(d.incarnations[node].Load()) {
+			return true
+		}
+	}
+	return false
 }
 
 // isAtFault reports whether a node blames itself, or a majority does. The majority counts even if

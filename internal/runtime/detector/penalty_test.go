@@ -262,3 +262,22 @@ func TestEachLossOfTheLastRouteIsALapse(t *testing.T) {
 		assert.Zero(t, d.penalties[1].due)
 	}
 }
+
+// Node 0 avoids its link to node 1, so its only prompt route leads through node 2.
+func TestTheQuickRestartOfARelayIsNoLapseOfTheNodeThatUsesIt(t *testing.T) {
+	t.Parallel()
+	for _, restarts := range []bool{true, false} {
+		c := newCluster()
+		d := c.nodes[0]
+		d.routes[1].avoidLink = times.memoryTicks()
+		c.pass(times.Timeout)
+		d.Tick(Only(1), true) // The connection to node 2 is closed for one tick.
+		require.Equal(t, Only(0), d.Verdict().Unfit&Only(0))
+		c.pass(2)
+		if restarts {
+			d.Probed(2, wire.Incarnation{Lo: 1})
+		}
+		c.pass(times.Interval)
+		assert.Equal(t, restarts, d.penalties[0].ticks == 0, "restarts: %t", restarts)
+	}
+}

@@ -13,4 +13,4 @@ const Rebuild = "keep the directory, and save what is left of it with 'viewstamp
 
 // RebuildFromAll is the remedy for a node whose peers have writes that it cannot fetch.
 const RebuildFromAll = "keep the directories of all members, and save what is left of them with " +
-	"'viewstamp rebuild'"
+	"'viewstamp rebuild', which asks for only one side if they have two histories"

@@ -64,7 +64,7 @@ func checkEvent(e *Event, step, version, replicas int) *FormatError {
 	if bad := checkChoices(e.Choices); bad != nil {
 		return bad
 	}
-	if version == VersionChoices && e.Action == EventFault {
+	if version >= VersionChoices && e.IsStateless() {
 		replicas = nodesMax // The node may have joined after the trace began.
 	}
 	// An event has an epoch (a list of voters) once the members have begun to change. Its replica may

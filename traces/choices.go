@@ -10,6 +10,24 @@ import (
 // groups of its node.
 const EventFault = "Fault"
 
+// The events of an old copy's way back into a group, from [VersionReports] on. Like a fault, they
+// have no state, because the replica may not have booted yet. Args.Incarnation names the question.
+const (
+	// EventAskForViews: an old copy begins to ask the other replicas for their views.
+	EventAskForViews = "AskForViews"
+	// EventReportView: a replica that has forgotten nothing reports Args.View to the copy Args.To.
+	EventReportView = "ReportView"
+)
+
+// IsStateless reports whether an event is a fault, a question for views or a report of a view.
+func (e *Event) IsStateless() bool { return e.Action == EventFault || !e.FitsVersion(VersionChoices) }
+
+// FitsVersion reports false for a question or a report, if the given version does not record them.
+// A trace of that version must omit the event.
+func (e *Event) FitsVersion(version int) bool {
+	return version >= VersionReports || e.Action != EventAskForViews && e.Action != EventReportView
+}
+
 // The kinds of disk fault. Trace validation accepts a replica's loss of data only after a recorded
 // fault of a kind that can cause that loss.
 const (

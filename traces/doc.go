@@ -34,7 +34,7 @@
 // Header fields:
 //
 //	format          text     required: "viewstamp.trace"
-//	version         integer  required: 1, 2 or 3; see below; any other is refused
+//	version         integer  required: 1 to 4; see below; any other is refused
 //	source          text     model, sim, node, iggy.sim or a foreign recorder's name
 //	replicas        integer  required: replicas of each group; may be 0 from version 2 on
 //	quorum          object   replication, view_change, nack: 0 (unknown) to replicas
@@ -211,6 +211,21 @@
 // prepares that it can destroy. An exact fault of a snapshot names its group. The first fault of a
 // trace decides whether its faults are exact. A validator may ignore the group and the choices of a
 // fault. It then still accepts every trace that an exact validator accepts.
+//
+// # Version 4
+//
+// Version 4 adds two stuttering events, which have neither a state nor choices. A node that runs on
+// an old copy of its directory asks the other replicas of each group for their views, before it
+// boots there. The asker draws an identifier for that question, which both events have in
+// args.incarnation. A replica records each answer in which it claims to have forgotten nothing.
+//
+//	event        args
+//	AskForViews  incarnation
+//	ReportView   view, to, incarnation
+//
+// The boot of an old copy needs the recorded reports of a nack quorum. For version 3, a validator
+// supplies the reports itself, and asks only for one from each view-change quorum. A merge has
+// version 3 if one of its files has, and then omits both events.
 //
 // # Invariants
 //

@@ -12,6 +12,9 @@ const (
 	// VersionChoices is the version of a trace whose events also have [Choices], and that records
 	// faults.
 	VersionChoices = 3
+	// VersionReports is the version of a trace that also records the reports to an old copy; see
+	// [EventReportView].
+	VersionReports = 4
 )
 
 // The values of Header.Source, which names the recorder of a trace. Foreign recorders may use other
@@ -37,7 +40,7 @@ const (
 // needs to check the events.
 type Header struct {
 	// Format and Version identify the format. [NewWriter] sets both. It writes version 1, unless the
-	// caller has set [VersionEpochs] or [VersionChoices].
+	// caller has set a later version that this package knows.
 	Format  string `json:"format"`
 	Version int    `json:"version"`
 	// Source says what recorded the trace, for example [SourceModel].

@@ -25,7 +25,7 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 	merged.Header.Order = ""
 	for _, t := range recorded {
 		h := t.Header
-		merged.Header.Version = max(merged.Header.Version, h.Version)
+		merged.Header.Version = mergedVersion(merged.Header.Version, h.Version)
 		otherSizes := knowsReplicas(t) && (h.Replicas != first.Replicas || h.Quorum != first.Quorum)
 		switch {
 		case otherSizes || h.Source != first.Source:
@@ -34,7 +34,7 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 		case h.EarlyPrepare != first.EarlyPrepare:
 			return nil, fmt.Errorf("merge trace %s: found early_prepare %t, expected %t as in the "+
 				"first trace: record all nodes with one version", t.Path, h.EarlyPrepare, first.EarlyPrepare)
-		case (h.Version == VersionChoices) != (first.Version == VersionChoices):
+		case (h.Version >= VersionChoices) != (first.Version >= VersionChoices):
 			return nil, fmt.Errorf("merge trace %s: found version %d, expected %d as in the first "+
 				"trace: record all nodes with one version", t.Path, h.Version, first.Version)
 		case h.Continues > 0:
@@ -49,9 +49,21 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 		}
 		merged.Events = append(merged.Events, t.Events...)
 	}
+	merged.Events = slices.DeleteFunc(merged.Events, func(e Event) bool {
+		return !e.FitsVersion(merged.Header.Version)
+	})
 	slices.SortStableFunc(merged.Events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
 	for i := range merged.Events {
 		merged.Events[i].Step = i + 1
 	}
 	return merged, nil
+}
+
+// mergedVersion returns the version of the merge of two traces. Version 2 only allows more than
+// version 1. But version 4 promises all reports, which a node that records version 3 has omitted.
+func mergedVersion(a, b int) int {
+	if min(a, b) >= VersionChoices {
+		return min(a, b)
+	}
+	return max(a, b)
 }

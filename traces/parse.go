@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -27,9 +28,9 @@ func parseHeader(line []byte, h *Header) *FormatError {
 	case *id.Format != Format:
 		return wrong(`"format":`+quote(Format), quote(*id.Format))
 	case id.Version == nil:
-		return wrong("version 1, 2 or 3", "no version")
-	case *id.Version != "1" && *id.Version != "2" && *id.Version != "3":
-		return wrong("version 1, 2 or 3",
+		return wrong("version 1, 2, 3 or 4", "no version")
+	case !slices.Contains([]json.Number{"1", "2", "3", "4"}, *id.Version):
+		return wrong("version 1, 2, 3 or 4",
 			"version "+excerpt(id.Version.String())+", which this program does not know")
 	}
 	if bad := parseObject(line, "a header", h); bad != nil {

@@ -80,14 +80,14 @@ func TestReaderRefusesBadHeaders(t *testing.T) {
 			`expected "format":"viewstamp.trace", got no format`,
 		},
 		"a newer version": {
-			`"version":1`, `"version":4`,
-			"expected version 1, 2 or 3, got version 4, which this program does not know",
+			`"version":1`, `"version":5`,
+			"expected version 1, 2, 3 or 4, got version 5, which this program does not know",
 		},
 		"a newer version whose other fields changed": {
-			`"version":1,"source":"model","replicas":3`, `"version":4,"replicas":["a"]`,
-			"expected version 1, 2 or 3, got version 4, which this program does not know",
+			`"version":1,"source":"model","replicas":3`, `"version":5,"replicas":["a"]`,
+			"expected version 1, 2, 3 or 4, got version 5, which this program does not know",
 		},
-		"no version": {`"version":1,`, "", "expected version 1, 2 or 3, got no version"},
+		"no version": {`"version":1,`, "", "expected version 1, 2, 3 or 4, got no version"},
 		"a version that is a text": {
 			`"version":1`, `"version":"1"`, "expected version to be an integer, got string",
 		},

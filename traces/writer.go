@@ -56,7 +56,7 @@ func newWriter(w io.Writer, name string) *Writer {
 
 func (t *Writer) writeHeader(h Header) error {
 	h.Format = Format
-	if h.Version != VersionEpochs && h.Version != VersionChoices {
+	if h.Version < Version || h.Version > VersionReports {
 		h.Version = Version
 	}
 	if h.Groups == nil {
@@ -72,6 +72,9 @@ func (t *Writer) writeHeader(h Header) error {
 // EarlyPrepare returns the header's EarlyPrepare. After [Append], that is the existing file's
 // value.
 func (t *Writer) EarlyPrepare() bool { return t.early }
+
+// Version returns the version of the trace. After [Append], that is the existing file's version.
+func (t *Writer) Version() int { return t.version }
 
 // Write writes one event. It numbers the steps itself: the first is 1, whatever e.Step says. The
 // first event with an epoch raises a file of version 1 to version 2, and fails unless the writer

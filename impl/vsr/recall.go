@@ -29,6 +29,16 @@ type Recall struct {
 
 func (Recall) isInput() {}
 
+// The events of the exchange that precedes [Recall]. The host records them, because the core of an
+// old copy takes no step until then. They have no state, and Event.Incarnation names the question.
+const (
+	// EventAskForViews: an old copy begins to ask the others for their views.
+	EventAskForViews Action = "AskForViews"
+	// EventReportView: a replica reports Event.View to the old copy Event.To. Spec:
+	// Core!ConfirmToWiped.
+	EventReportView Action = "ReportView"
+)
+
 // CanRecall reports whether the replica waits for no write, so that it can take [Recall]. A replica
 // that gets no ticks and no messages reaches that state.
 func (r *Replica) CanRecall() bool {

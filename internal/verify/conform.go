@@ -47,7 +47,7 @@ func ConformTrace(t *traces.Trace) (runner.Check, error) {
 // imported, begins in the middle or has no total order; such a trace is checked against invariants.
 // A trace is undecided if its end is missing, if agreement was never checked, or if a disk fault
 // may explain its first mismatch. From a change of members on, only invariants are checked, and the
-// trace is undecided unless it fails. A trace of version 3 is validated against Core.tla, which has
+// trace is undecided unless it fails. A trace from version 3 on is validated against Core.tla, with
 // disk faults and changes of members, so it is undecided only if its end is missing.
 //
 // Errors: a trace that cannot be read or checked at all.
@@ -76,7 +76,7 @@ func ConformReader(reader *traces.Reader, path string) (runner.Check, error) {
 		return runner.Check{}, nothing(path, cut)
 	}
 	noteExplained(&c, report)
-	if h.Version == traces.VersionChoices && report.Mismatch == nil {
+	if h.Version >= traces.VersionChoices && report.Mismatch == nil {
 		c.Detail = "Core.tla allows every step, with the recorded state and its invariants after each"
 	}
 	markCut(&c, report.Events, cut)

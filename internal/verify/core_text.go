@@ -71,7 +71,7 @@ type textResult struct {
 func judgeByText(judge *coreeval.Judge, seed uint64) (found textResult, err error) {
 	var runs func() []*coreeval.Run
 	validator := func(h traces.Header) (nodes.Judge, error) {
-		checker := corecheck.New(h.Replicas)
+		checker := corecheck.ForTrace(h)
 		runs = coreeval.Record(checker)
 		return func(e traces.Event) string { return checker.Add(&e) }, nil
 	}

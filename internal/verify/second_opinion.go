@@ -97,7 +97,7 @@ func (f *opinionFile) judge(
 		noteExplained(&f.byGo, report)
 		markCut(&f.byGo, report.Events, f.cut)
 		// TLC has only VSR.tla, which allows some steps that Core rejects.
-		if f.trace.Header.Version == traces.VersionChoices && report.Mismatch != nil {
+		if f.trace.Header.Version >= traces.VersionChoices && report.Mismatch != nil {
 			basic := *f.trace
 			basic.Header.Version = traces.Version
 			if report, err = conform.Trace(&basic); err != nil {

@@ -26,7 +26,7 @@ func (v *validator) start(nodes int) {
 		return
 	}
 	header := record.Header(0, nodes, "")
-	header.Version, header.Checkpoints, header.EarlyPrepare = traces.VersionChoices, true, true
+	header.Version, header.Checkpoints, header.EarlyPrepare = traces.VersionReports, true, true
 	checker, err := conform.New(header, "")
 	if err != nil {
 		v.sim.failDefect("the run cannot be validated: %v", err)

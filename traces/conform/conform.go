@@ -95,7 +95,7 @@ type checker struct {
 // The error is a [traces.FormatError] if the trace cannot be checked at all, for example because
 // the model does not support its number of replicas.
 func New(header traces.Header, path string) (*Checker, error) {
-	if header.Version == traces.VersionChoices {
+	if header.Version >= traces.VersionChoices {
 		return newForCore(header, path)
 	}
 	bad := func(got, want string) error {

@@ -10,7 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// A trace of format version 3 is validated against the specification Core.tla, which has every
+// A trace of format version 3 or 4 is validated against the specification Core.tla, which has every
 // feature of the server. If the run uses only the features of the smaller specification VSR.tla, it
 // must be a behaviour of that one too. Only a few simulated runs are that simple, because a real
 // node takes checkpoints.
@@ -23,7 +23,7 @@ func newForCore(header traces.Header, path string) (*Checker, error) {
 		}
 	}
 	c := &Checker{path: path, report: Report{Path: path, States: 1}}
-	c.core = corecheck.New(header.Replicas)
+	c.core = corecheck.ForTrace(header)
 	if header.Checkpoints || header.LossyDisks || header.Replicas < 1 || header.Replicas > vsr.NMax {
 		return c, nil
 	}
@@ -51,7 +51,7 @@ func (c *Checker) addToCore(e *traces.Event) *Mismatch {
 		}
 	}
 	c.report.Events++
-	if e.Action != traces.EventFault {
+	if !e.IsStateless() {
 		c.report.Fields += traces.FieldsOfState
 		c.report.Compared += traces.FieldsOfState - 1 // The specification has no reason for a stop.
 	}

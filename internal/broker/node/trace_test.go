@@ -135,7 +135,7 @@ func TestProcessTraceOfAnOlderVersionIsSetAside(t *testing.T) {
 	assert.Empty(t, old.Events)
 	now, err := traces.ReadFile(t.Context(), file)
 	require.NoError(t, err)
-	assert.Equal(t, traces.VersionChoices, now.Header.Version)
+	assert.Equal(t, traces.VersionReports, now.Header.Version)
 }
 
 // A recording has a bound: the newest events are kept, and it says that others were before.

@@ -44,6 +44,11 @@ type Checker struct {
 	exact bool
 	// hasCopies is set once the trace has had an old copy.
 	hasCopies bool
+	// inventsReports is set for a trace that does not record the reports to an old copy (reports.go).
+	inventsReports bool
+	// questions has each question of an old copy. Its value is false once the asker's disk has been
+	// replaced again.
+	questions map[question]bool
 	// founders are the voters of epoch 0, or none if the header does not know them.
 	founders core.Replicas
 	// groups has each group that has had an event, by its ID.
@@ -106,7 +111,17 @@ type boot struct {
 
 // New returns a checker for a trace whose epoch 0 has so many voters, at most seven.
 func New(replicas int) *Checker {
-	return &Checker{Margin: defaultMargin, founders: 1<<replicas - 1, groups: map[string]*group{}}
+	return &Checker{
+		Margin: defaultMargin, founders: 1<<replicas - 1, groups: map[string]*group{},
+		questions: map[question]bool{},
+	}
+}
+
+// ForTrace is [New] for a trace that may have an earlier version of the format.
+func ForTrace(header traces.Header) *Checker {
+	c := New(header.Replicas)
+	c.inventsReports = header.Version < traces.VersionReports
+	return c
 }
 
 // Groups returns how many groups have had an event.
@@ -135,8 +150,14 @@ func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 		return fmt.Sprintf("the event names a replica outside 0 to %d", core.ReplicasMax-1), false
 	case e.Action == traces.EventFault:
 		return c.inject(e), true
+	case e.Action == traces.EventAskForViews && !c.inventsReports:
+		wrong = c.ask(e)
+		return wrong, wrong == ""
+	case e.Action == traces.EventReportView && !c.inventsReports:
+		wrong = c.report(e)
+		return wrong, wrong == ""
 	case e.Choices == nil:
-		return "the event has no choices, which each event of version 3 must record", false
+		return "the event has no choices, which each event from version 3 on must record", false
 	}
 	g := c.group(e)
 	if wrong := g.learnConstants(e); wrong != "" {
@@ -150,7 +171,7 @@ func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 	}
 	wrong = g.check(e, &c.step)
 	if g.Copies {
-		g.reportViews()
+		g.inventReports()
 	}
 	g.forget(c.Margin)
 	return wrong, true
@@ -178,7 +199,7 @@ func (c *Checker) group(e *traces.Event) *group {
 		config := &core.Config{
 			Replicated: e.Choices.Replicated, Born: e.Choices.Born, Exact: c.exact,
 			Seals: true, Upgrades: true, HiddenDamage: true, FormerCheckpoints: true,
-			Copies: c.hasCopies, FewerReports: true,
+			Copies: c.hasCopies, FewerReports: c.inventsReports,
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[core.View]core.Replicas{0: c.founders},
 		}

@@ -19,7 +19,8 @@ import (
 func (c *Checker) Clone() *Checker {
 	clone := &Checker{
 		Margin: c.Margin, founders: c.founders, nodes: c.nodes, groups: map[string]*group{},
-		struck: c.struck, exact: c.exact, hasCopies: c.hasCopies,
+		struck: c.struck, exact: c.exact, hasCopies: c.hasCopies, inventsReports: c.inventsReports,
+		questions: maps.Clone(c.questions),
 	}
 	for id, g := range c.groups {
 		copied, config := *g, *g.Config

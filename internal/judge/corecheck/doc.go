@@ -1,4 +1,4 @@
-// Package corecheck validates a trace of version 3 against spec/Core.tla.
+// Package corecheck validates a trace of version 3 or 4 against spec/Core.tla.
 //
 // Such a trace records every choice, so there is no search. Each event is translated into one step
 // of model/core (steps.go), and is accepted only if all of these hold:

@@ -53,6 +53,9 @@ func (c *Checker) inject(e *traces.Event) string {
 	}
 	c.nodes[e.Replica].faults |= fault
 	c.hasCopies = c.hasCopies || isCopy
+	if !known {
+		c.endQuestions(e.Replica)
+	}
 	for _, g := range c.groups {
 		switch {
 		case known:
@@ -60,31 +63,12 @@ func (c *Checker) inject(e *traces.Event) string {
 		case isCopy:
 			g.Copies = true
 			g.apply(&core.Step{Kind: core.Wipe, Replica: e.Replica, Fault: core.FaultCopy})
-			g.reportViews()
+			g.inventReports()
 		default:
 			g.apply(&core.Step{Kind: core.Wipe, Replica: e.Replica})
 		}
 	}
 	return ""
-}
-
-// reportViews lets each replica that has forgotten nothing report its view to each old copy. A
-// trace has no event for that, so the step is taken at the earliest moment. A real report comes
-// later, and has the same view or a higher one. The boot of a copy is therefore rejected only if no
-// reports can justify its view.
-func (g *group) reportViews() {
-	for to := range g.Replicas {
-		asker := &g.Replicas[to]
-		for from := 0; asker.IsOldCopy() && from < len(g.Replicas); from++ {
-			r := &g.Replicas[from]
-			hasReported := slices.ContainsFunc(asker.Confirmations, func(c core.Confirmation) bool {
-				return c.From == from && c.View <= r.Promised
-			})
-			if !hasReported && !r.Wiped {
-				g.apply(&core.Step{Kind: core.ConfirmToWiped, Replica: from, Peer: to})
-			}
-		}
-	}
 }
 
 // injectInGroup applies a fault that names its group and the prepares that it can destroy. It skips

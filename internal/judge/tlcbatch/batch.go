@@ -95,7 +95,7 @@ func Fits(t *traces.Trace) error {
 		return bad(1, "commit drivers "+s.drivers, "a shape of commit drivers that the module has")
 	case t.Header.Checkpoints:
 		return bad(1, "one with checkpoints"+useGo, "a trace without checkpoints for TLC")
-	case t.Header.Version == traces.VersionChoices && t.Header.LossyDisks:
+	case t.Header.Version >= traces.VersionChoices && t.Header.LossyDisks:
 		return bad(1, "one with disk faults"+useGo, "a trace without disk faults for TLC")
 	case len(t.Header.Open) > 0:
 		return bad(1, fmt.Sprintf("a trace that never says %v", t.Header.Open)+useGo,

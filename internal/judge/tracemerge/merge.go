@@ -30,7 +30,7 @@ func Header(files []File) (traces.Header, error) {
 
 func checkIsWholeRecording(f File) error {
 	switch h := f.Reader.Header(); {
-	case h.Version != traces.VersionChoices:
+	case h.Version < traces.VersionChoices:
 	case h.Replicas != 1 && h.Order != traces.OrderReplica:
 		return errors.New("it has the events of all nodes already, expected the file of one node")
 	case h.Continues > 0:
@@ -69,11 +69,16 @@ type merger struct {
 	// ended are the others.
 	ended []*source
 	emit  func(traces.Event) error
+	// version is that of the merged trace.
+	version int
+	// views has the highest view that any replica has entered, for each group.
+	views map[string]uint32
 }
 
-// Merge passes all events of some files of version 3 to emit, in an order that the specification
-// allows. Several files of one replica must be in the order of their data directories. If there is
-// no such order, the events after the longest allowed prefix follow in the order of their times.
+// Merge passes all events of some files of version 3 or 4 to emit, in an order that the
+// specification allows. Several files of one replica must be in the order of their data
+// directories. If there is no such order, the events after the longest allowed prefix follow in the
+// order of their times.
 func Merge(
 	ctx context.Context, header traces.Header, files []File, emit func(traces.Event) error,
 ) (*Result, error) {
@@ -81,7 +86,10 @@ func Merge(
 	if err != nil {
 		return nil, err
 	}
-	m := &merger{checker: corecheck.New(header.Replicas), sources: sources, emit: emit}
+	m := &merger{
+		checker: corecheck.ForTrace(header), sources: sources, emit: emit, version: header.Version,
+		views: map[string]uint32{},
+	}
 	for replica := range header.Replicas {
 		if !slices.ContainsFunc(sources, func(s *source) bool { return s.head.Replica == replica }) {
 			m.Gaps = append(m.Gaps, fmt.Sprintf("no file has an event of replica %d", replica))
@@ -91,11 +99,21 @@ func Merge(
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		if err := m.take(m.choose()); err != nil {
+		if err := m.next(); err != nil {
 			return nil, err
 		}
 	}
 	return &m.Result, nil
+}
+
+// next takes one event, or skips one that the version of the merged trace lacks.
+func (m *merger) next() error {
+	for _, s := range m.sources {
+		if !s.head.FitsVersion(m.version) {
+			return m.advance(s)
+		}
+	}
+	return m.take(m.choose())
 }
 
 // choose returns the source whose head is the next event of the merged trace.
@@ -103,10 +121,11 @@ func (m *merger) choose() *source {
 	if m.Obstacles != nil {
 		return slices.MinFunc(m.sources, byTime)
 	}
-	// A new prepare comes last. Otherwise a quorum could run far ahead of a replica that no other
+	// A new prepare comes late. Otherwise a quorum could run far ahead of a replica that no other
 	// waits for, and the checker would have to remember all ops in between.
 	slices.SortFunc(m.sources, func(a, b *source) int {
-		return cmp.Or(cmp.Compare(newPrepares(a), newPrepares(b)), byTime(a, b))
+		return cmp.Or(cmp.Compare(m.newView(a), m.newView(b)),
+			cmp.Compare(newPrepares(a), newPrepares(b)), byTime(a, b))
 	})
 	for _, s := range m.sources {
 		switch wrong, taken := m.checker.Try(&s.head); {
@@ -143,6 +162,11 @@ func (m *merger) take(s *source) error {
 	if err := m.emit(s.head); err != nil {
 		return err
 	}
+	m.views[s.head.Group] = max(m.views[s.head.Group], s.head.After.View)
+	return m.advance(s)
+}
+
+func (m *merger) advance(s *source) error {
 	err := s.advance()
 	if s.hasEnded() {
 		m.sources = slices.DeleteFunc(m.sources, (*source).hasEnded)
@@ -153,6 +177,17 @@ func (m *merger) take(s *source) error {
 
 func byTime(a, b *source) int {
 	return cmp.Or(cmp.Compare(a.head.At, b.head.At), cmp.Compare(a.head.Replica, b.head.Replica))
+}
+
+// newView returns the view of a source's head, if no replica has entered that view yet, and
+// otherwise 0. Such an event comes last, because version 3 does not show when a replica has
+// reported its view to an old copy. If the replica left that view before the copy's fault was
+// merged, no report could justify the copy's boot.
+func (m *merger) newView(s *source) uint32 {
+	if view := s.head.After.View; view > m.views[s.head.Group] {
+		return view
+	}
+	return 0
 }
 
 // newPrepares counts the prepares that the head of a source creates.

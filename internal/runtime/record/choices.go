@@ -7,8 +7,12 @@ import (
 // Fault returns the event of a fault that was injected into a node's disk, such as
 // [traces.FaultLog].
 func Fault(node int, fault string) traces.Event {
+	return stateless(node, traces.EventFault, traces.Args{Reason: fault})
+}
+
+// stateless returns an event that says nothing about its replica's state.
+func stateless(replica int, action string, args traces.Args) traces.Event {
 	return traces.Event{
-		Replica: node, Action: traces.EventFault, Stutter: true, Args: traces.Args{Reason: fault},
-		Open: []string{"status"},
+		Replica: replica, Action: action, Stutter: true, Args: args, Open: []string{"status"},
 	}
 }

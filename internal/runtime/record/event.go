@@ -9,15 +9,15 @@ import (
 // event that is not an action of the trace schema, such as a checkpoint, becomes a stuttering step:
 // a step that leaves the recorded state unchanged.
 func Event(replica int, e vsr.Event) traces.Event {
-	var stateless *Translator
+	var uncached *Translator
 	var event traces.Event
-	stateless.Event(&event, replica, &e)
+	uncached.Event(&event, replica, &e)
 	event.Group = Group
 	return event
 }
 
 // State translates a replica's state into the form that traces use.
 func State(s vsr.State) traces.ReplicaState {
-	var stateless *Translator
-	return stateless.State(&s)
+	var uncached *Translator
+	return uncached.State(&s)
 }

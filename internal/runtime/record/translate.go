@@ -29,6 +29,10 @@ type Translator struct {
 // the trace schema becomes a stuttering step.
 func (t *Translator) Event(into *traces.Event, replica int, e *vsr.Event) {
 	action := string(e.Action)
+	if e.Action == vsr.EventAskForViews || e.Action == vsr.EventReportView {
+		*into = stateless(replica, action, t.args(e))
+		return
+	}
 	*into = traces.Event{
 		Replica: replica, Action: action, Stutter: e.Stutter || !traces.ValidAction(action),
 		Args: t.args(e), After: t.State(&e.After), Epoch: epoch(replica, e),

@@ -48,14 +48,14 @@ func AppendFault(path, fault string) error {
 	return multierr.Combine(f.write(record.Fault(replica, fault)), f.close())
 }
 
-// IsRecording reports whether a file is a trace of version 3 that holds the steps of only one node
-// of a larger cluster.
+// IsRecording reports whether a file is a trace of version 3 or 4 that holds the steps of only one
+// node of a larger cluster.
 func IsRecording(path string) bool {
 	if info, err := os.Stat(path); path == "-" || err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	h, err := readHeader(path)
-	return err == nil && h.Version == traces.VersionChoices && h.Order == traces.OrderReplica
+	return err == nil && h.Version >= traces.VersionChoices && h.Order == traces.OrderReplica
 }
 
 // readOwner returns the header of one node's trace, and the number of that node.
@@ -67,8 +67,8 @@ func readOwner(path string) (_ traces.Header, replica int, err error) {
 	defer func() { err = multierr.Combine(err, reader.Close()) }()
 	h := reader.Header()
 	isMerged := h.Replicas != 1 && h.Order != traces.OrderReplica
-	if h.Version != traces.VersionChoices || h.Source != traces.SourceNode || isMerged {
-		return h, 0, errors.New("expected the file that one node has recorded, in version 3")
+	if h.Version < traces.VersionChoices || h.Source != traces.SourceNode || isMerged {
+		return h, 0, errors.New("expected the file that one node has recorded, in version 3 or 4")
 	}
 	first, err := reader.Next()
 	if errors.Is(err, io.EOF) {

@@ -38,12 +38,12 @@ type file struct {
 	writes int
 }
 
-// openFile continues or creates a file. If the existing file has another version of the trace
-// format, openFile renames it to *.old and starts a new one.
+// openFile continues or creates a file. An existing file keeps its version of the trace format. If
+// that version has no choices, openFile renames the file to *.old and starts a new one.
 func openFile(c *Config) (*file, error) {
 	// The file and its predecessor, *.old, each get half of MaxBytes.
 	f := &file{path: c.Path, header: record.NodeHeader(c.Founders, c.Spec), limit: c.MaxBytes / 2}
-	f.header.Version = traces.VersionChoices
+	f.header.Version = traces.VersionReports
 	if c.Served {
 		f.header.Continues = 1 // The trace begins in mid-run, after an unknown number of events.
 	}
@@ -51,7 +51,7 @@ func openFile(c *Config) (*file, error) {
 		return nil, err
 	}
 	found, err := readHeader(f.path)
-	if err == nil && found.Version != traces.VersionChoices {
+	if err == nil && found.Version < traces.VersionChoices {
 		err = f.rotate(0)
 	}
 	if err != nil {
@@ -155,6 +155,9 @@ func readHeader(path string) (traces.Header, error) {
 }
 
 func (f *file) write(e traces.Event) error {
+	if !e.FitsVersion(f.to.Version()) {
+		return nil
+	}
 	f.lastAt = max(f.lastAt+1, time.Now().UnixNano())
 	e.At = f.lastAt
 	err := multierr.Combine(f.to.Write(e), f.to.Flush())

@@ -43,7 +43,7 @@ func TraceHeader(options Options, spec string) (traces.Header, error) {
 func header(o Options, p plan, spec string) traces.Header {
 	h := record.Header(o.Seed, p.shape.replicas, spec)
 	h.Groups, h.Checkpoints, h.EarlyPrepare = nil, !p.modelled, true
-	h.Version = traces.VersionChoices
+	h.Version = traces.VersionReports
 	h.LossyDisks = slices.ContainsFunc(p.rates.On(), func(name string) bool {
 		return !slices.Contains(modelledFaults, name)
 	})
@@ -71,6 +71,9 @@ func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
 		e = next
 		p.recordNewCorruption()
 		s.record(group, p.ID, withoutPast(e, s.check.groups[group].skipped))
+		if e.Action == vsr.EventAskForViews || e.Action == vsr.EventReportView {
+			return // The replica has taken no step, and may not have booted.
+		}
 		p.endHold()
 		if e.Action == vsr.ActionBecomePrimary {
 			s.check.followLoss(group, e.View, e.Op)
@@ -133,6 +136,9 @@ func (s *simulation) checkSetting(group wire.GroupID, e *traces.Event) {
 func (p *process) actsAt(level uint8) bool {
 	return p.incarnation.pinned >= level || p.runtime().Holds(level)
 }
+
+// endTrace ends the trace and its validation, before a fault that is beyond the model of Core.
+func (s *simulation) endTrace() { s.options.Trace, s.options.Judge, s.core = nil, nil, nil }
 
 // isRecorded reports whether the run is traced or validated.
 func (s *simulation) isRecorded() bool { return s.options.Trace != nil || s.options.Judge != nil }

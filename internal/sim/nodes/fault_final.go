@@ -94,7 +94,7 @@ func (s *simulation) finalDamage() {
 	if len(s.processes) == 1 {
 		choice = finalDamages[len(choice):]
 	}
-	s.options.Trace, s.options.Judge, s.core = nil, nil, nil
+	s.endTrace()
 	s.guard(s.processes[0], s.processes[0].flipSnapshotBits)
 	s.guard(s.processes[0], s.processes[0].checkRefusedRestore)
 	if s.damageWholeCluster() {

@@ -45,10 +45,9 @@ func (s *simulation) damageWholeCluster() bool {
 	return true
 }
 
-// goOnAfterRun lets the cluster run on after its run has passed. No trace records that, and the
-// figures of the run stay as they are.
+// goOnAfterRun lets the cluster run on after its run has passed. The figures of the run stay as
+// they are.
 func (s *simulation) goOnAfterRun(do func()) {
-	s.options.Trace, s.options.Judge, s.core = nil, nil, nil
 	s.plan.space.idleAt, s.plan.space.cutOff = 0, false
 	run, blocked := s.result, vsr.OutcomeBlocked.String()
 	s.result = newResult(s.options)

@@ -119,7 +119,7 @@ func Run(ctx context.Context, candidates []uint64, enough func(Corpus) bool) (Co
 func takenBy(seed uint64) ([]string, error) {
 	counts := map[string]int{}
 	judge := func(h traces.Header) (nodes.Judge, error) {
-		checker := corecheck.New(h.Replicas)
+		checker := corecheck.ForTrace(h)
 		checker.Cases = counts
 		return func(e traces.Event) string { return checker.Add(&e) }, nil
 	}

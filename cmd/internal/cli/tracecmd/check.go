@@ -75,9 +75,10 @@ viewstamp.trace is for this project's production protocol. Each line names an ac
 the model must allow. Fields listed as open are not compared. A trace that was imported, that
 begins in the middle or that has no total order is checked against invariants instead.
 
-A truncated file is undecided. Version 3, which simulators and nodes record, is validated against
-Core.tla. Versions 1 and 2 are validated against VSR.tla, and are also undecided if agreement
-could never be checked, if a disk fault may explain the mismatch, or once the members change.
+A truncated file is undecided. Versions 3 and 4, which simulators and nodes record, are validated
+against Core.tla. Versions 1 and 2 are validated against VSR.tla, and are also undecided if
+agreement could never be checked, if a disk fault may explain the mismatch, or once the members
+change.
 
 --engine tlc checks a viewstamp.trace against VSR.tla with TLC. It takes at most 1,000 requests
 and 20,000 events, without checkpoints or open fields. --engine both also runs the Go checker,

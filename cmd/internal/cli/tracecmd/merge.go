@@ -59,7 +59,7 @@ cannot be written; 2 wrong usage or bad input; 3 interrupted.`,
 		if err != nil {
 			return t.Fail(err)
 		}
-		if header.Version != traces.VersionChoices {
+		if header.Version < traces.VersionChoices {
 			return t.mergeByTime(command.Context(), files, *out)
 		}
 		return t.mergeByMessages(command.Context(), header, files, *out)

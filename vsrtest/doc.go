@@ -20,6 +20,14 @@
 //
 // docs/reference/node-protocol.md defines the inputs, the outputs and the rules.
 //
+// A [Scenario] is a run of your own, such as the steps of a bug report:
+//
+//	scenarios, err := vsrtest.ReadScenarios("testdata/scenarios")
+//	if err != nil {
+//		t.Fatal(err)
+//	}
+//	vsrtest.Test(t, newNode, vsrtest.Options{Scenarios: scenarios})
+//
 // # From the spec to the checker
 //
 // An implementation reports states, and no action names or message contents. The checker therefore
@@ -39,14 +47,13 @@
 //   - 2: the adversary; every second such run is long.
 //   - 3: a group without faults, the adversary or random faults, and then an outage.
 //
-// A directed schedule is a fixed script that aims at a known bug. Seeds 1 to 200 play each script
-// once without random steps. Once all are played, later seeds mix random steps in, and then let the
-// adversary continue. A test plays seeds 0 to 3 first, then the seeds up to 200 that have a
-// directed schedule, and then the others. Twelve of the schedules restart the primary or a backup
-// while another replica lags a view, and deliver answers from several views in three orders
-// (directed_recovery.go). Others aim at hollow ops, at the state that a replica loses in a restart,
-// and at damage (directed_disk.go). If the nodes offer damage, about half of the random restarts
-// ask for it too (damage.go).
+// A directed schedule, or script, is a built-in scenario that aims at a known bug (built_in.go).
+// Seeds 1 to 200 play each script once without random steps. Once all are played, later seeds mix
+// random steps in, and then let the adversary continue. A run plays all moves of its script, and
+// counts as directed only if the script's preconditions have held. A test plays seeds 0 to 3 first,
+// then the seeds up to 200 that have a directed schedule, and then the others. The scenarios on
+// transfers come last (play.go). If the nodes offer damage, about half of the random restarts ask
+// for it too (damage.go).
 //
 // With random faults, each seed draws its own rates of loss, duplication, reordering, requests,
 // timeouts and restarts. Partitions isolate a minority, cut one direction or cut single links.

@@ -91,7 +91,10 @@ func (f *Failure) about() string {
 	if o := f.Schedule.Outage; o != nil {
 		text += fmt.Sprintf(", then %v", o)
 	}
-	if f.Schedule.Settle && !f.inOutage() {
+	if e := f.Schedule.Expect; e != nil {
+		text += fmt.Sprintf(", then %v", e)
+	}
+	if f.reachesFaultFreePhase() {
 		text += ", then the fault-free phase"
 	}
 	if len(f.Afterwards) > 0 {

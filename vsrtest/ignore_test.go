@@ -87,8 +87,8 @@ func TestAnIgnoredRulePassesAndIsCounted(t *testing.T) {
 			require.Positive(t, counts.Broken)
 			require.Equal(t, vsrtest.IgnoredRule{Rule: rule, Broken: counts.Broken}, counts)
 			require.Contains(t, result.String(), fmt.Sprintf(
-				"unchecked:  %s: ignored; %d of 24 runs broke it, and 0 left it unjudged", rule,
-				counts.Broken))
+				"unchecked:  %s: ignored; %d of %d runs broke it, and 0 left it unjudged", rule,
+				counts.Broken, result.Coverage.Runs))
 
 			require.Equal(t, vsrtest.IgnoredRule{Rule: "vote-binds"}, idle)
 		})

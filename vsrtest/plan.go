@@ -23,7 +23,7 @@ var longLogs = []int{
 }
 
 // scriptSeeds is large enough that the seeds up to it play every directed schedule (a script, see
-// directed.go) once without random steps, whatever the options.
+// built_in.go) once without random steps, whatever the options.
 const scriptSeeds = 200
 
 // seeds yields the seeds of a test. One run of each kind comes first, and shows the plainest bugs.
@@ -44,9 +44,9 @@ func (o Options) seeds(yield func(uint64) bool) {
 	}
 }
 
-// run plays one seed, independently of all other seeds. It returns the name of the directed
-// schedule that the seed began with. That name is empty for the other kinds of run.
-func (t *tester) run(seed uint64) (c *cluster, script string) {
+// run plays one seed, independently of all other seeds. It also returns what became of the
+// scenario that the seed began with, which is nil for the other kinds of run.
+func (t *tester) run(seed uint64) (c *cluster, script *performance) {
 	c = t.newCluster(t.options.Recovery, seed)
 	x, steps := newChooser(c, 0), t.options.Steps
 	// index counts the runs of this kind. The modulus keeps it within an int of 32 bits.
@@ -78,14 +78,14 @@ func (t *tester) scaled(ops int) int {
 
 // directed plays a script. The first runs play each script exactly. Later runs add random steps,
 // and go on from the state that the script has reached.
-func (t *tester) directed(x *chooser, index int) string {
+func (t *tester) directed(x *chooser, index int) *performance {
 	all := x.scripts()
 	s, exact := all[index%len(all)], index <= len(all)
-	x.follow(s, !exact && x.chance(0.7))
+	p := t.follow(x, s, !exact && x.chance(0.7))
 	if !exact && x.schedule.Outage == nil {
 		newAdversary(x).attack(t.options.Steps)
 	}
-	return s.name
+	return p
 }
 
 // long plays a run with a long log. It runs the adversary, which injects targeted faults, at the

@@ -80,7 +80,7 @@ func (c *cluster) leave(replica int) {
 		return
 	}
 	for _, request := range slices.Clone(c.packets[sent:]) {
-		if request.To == replica {
+		if request.To == replica || c.isDropped(request) {
 			continue
 		}
 		if !c.leads(request.To) {
@@ -89,7 +89,7 @@ func (c *cluster) leave(replica int) {
 		asked := len(c.packets)
 		c.deliver(request, false)
 		for _, answer := range slices.Clone(c.packets[asked:]) {
-			if answer.To == replica {
+			if answer.To == replica && !c.isDropped(answer) {
 				c.deliver(answer, false)
 			}
 		}

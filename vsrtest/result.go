@@ -53,6 +53,8 @@ func (f Finding) String() string {
 		place = fmt.Sprintf("at step %d", f.Step)
 	case f.inOutage():
 		place = "in an outage"
+	case f.Rule == expectRule.Name:
+		place = "in a scenario"
 	}
 	rule := f.Rule
 	if f.Section != "" {
@@ -85,6 +87,29 @@ func (e Event) output() string {
 	return strings.Join(words, ", ")
 }
 
+// row returns the cells of a step for [stepTable].
+func (e Event) row(number int, state string) string {
+	return fmt.Sprintf("  %d\t%d\t%v\t%s\t%s", number, e.Step.Replica, e.Step, state, e.output())
+}
+
+// stepTable aligns the rows that have cells, below a heading. It leaves any other row as it is.
+func stepTable(rows []string) string {
+	rows = append([]string{"  step\treplica\tinput\tstate afterwards\tsends"}, rows...)
+	hasCells := func(row string) bool { return strings.Contains(row, "\t") }
+	var aligned, b strings.Builder
+	table := tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, strings.Join(lists.Filter(rows, hasCells), "\n"))
+	_ = table.Flush() // A strings.Builder never fails.
+	rest := aligned.String()
+	for _, row := range rows {
+		if hasCells(row) {
+			row, rest, _ = strings.Cut(rest, "\n")
+		}
+		b.WriteString(strings.TrimRight(row, " ") + "\n")
+	}
+	return b.String()
+}
+
 // Failure is a finding with the run that shows it.
 type Failure struct {
 	Finding
@@ -96,7 +121,7 @@ type Failure struct {
 	// Afterwards holds the first steps of the outage and the fault-free phase that changed a replica's
 	// state, and the steps that the report names. It is set if the failure is a lack of progress.
 	Afterwards []Event `json:"afterwards,omitempty"`
-	// Script names the directed schedule that the run began with, if any.
+	// Script names the scenario that the run began with, if any.
 	Script string `json:"script,omitempty"`
 	// StepsBefore is the number of steps before shrinking; 0 in a replay.
 	StepsBefore int `json:"steps_before,omitempty"`
@@ -111,6 +136,8 @@ type Failure struct {
 	symptom string
 	// starving is the replica that has not executed a request in a stall, or nil.
 	starving *int
+	// situation is set for an unmet expectation; see [cluster.situation].
+	situation string
 }
 
 // rowsMax is the length of the longest run whose steps [Failure.String] prints in full.
@@ -124,6 +151,10 @@ func (f *Failure) shows(step int) bool {
 	nearCause := f.Cause != nil && step <= f.Cause.Step && step > f.Cause.Step-beforeCause
 	return len(f.Events) <= rowsMax || step <= first || step > len(f.Events)-last || nearCause ||
 		slices.Contains(f.clues, step)
+}
+
+func (f *Failure) reachesFaultFreePhase() bool {
+	return f.Schedule.Settle && !f.inOutage() && f.Rule != expectRule.Name
 }
 
 func (f *Failure) stateAt(step int) string {
@@ -148,15 +179,12 @@ func (f *Failure) String() string {
 		fmt.Fprintf(&b, ", shrunk from %d", f.StepsBefore)
 	}
 	b.WriteString("; a message that no step delivers is lost\n")
-	var rows strings.Builder
-	table := tabwriter.NewWriter(&rows, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  step\treplica\tinput\tstate afterwards\tsends")
+	var rows []string
 	for i, e := range f.Events {
 		if f.shows(i + 1) {
-			fmt.Fprintf(table, "  %d\t%d\t%v\t%s\t%s\n", i+1, e.Step.Replica, e.Step, f.stateAt(i+1),
-				e.output())
+			rows = append(rows, e.row(i+1, f.stateAt(i+1)))
 		} else if f.shows(i) {
-			fmt.Fprintln(table, "  ...\t\t\t\t")
+			rows = append(rows, "  ...\t\t\t\t")
 		}
 	}
 	for i, e := range f.Afterwards {
@@ -165,19 +193,20 @@ func (f *Failure) String() string {
 			number += strconv.Itoa(f.later[i])
 		}
 		input, _, _ := strings.Cut(e.Step.String(), " (step")
-		fmt.Fprintf(table, "  %s\t%d\t%s\t%v\t%s\n", number, e.Step.Replica, input, e.State, e.output())
+		rows = append(rows, fmt.Sprintf("  %s\t%d\t%s\t%v\t%s", number, e.Step.Replica, input, e.State,
+			e.output()))
 	}
-	_ = table.Flush() // A strings.Builder never fails.
-	for row := range strings.Lines(rows.String()) {
-		b.WriteString(strings.TrimRight(row, " \n") + "\n")
-	}
+	b.WriteString(stepTable(rows))
 	if len(f.Events) > rowsMax {
 		b.WriteString("  (the saved schedule and the diagram have all steps)\n")
 	}
 	if o := f.Schedule.Outage; o != nil {
 		fmt.Fprintf(&b, "  then %v: ticks, timeouts and repeated requests, no other message is lost\n", o)
 	}
-	if f.Schedule.Settle && !f.inOutage() {
+	if e := f.Schedule.Expect; e != nil {
+		fmt.Fprintf(&b, "  then %v\n", e)
+	}
+	if f.reachesFaultFreePhase() {
 		b.WriteString("  then the fault-free phase: ticks and repeated requests, no message is lost\n")
 	}
 	if len(f.Afterwards) > 0 {
@@ -194,8 +223,10 @@ func (f *Failure) String() string {
 // counted.
 type Coverage struct {
 	Runs     int `json:"runs"`
-	Directed int `json:"directed"` // Runs that began with a directed schedule.
-	Steps    int `json:"steps"`
+	Directed int `json:"directed"` // Runs that have followed a scenario to its end.
+	// NotReached counts the runs in which the replicas have left the scenario that they began with.
+	NotReached int `json:"not_reached"`
+	Steps      int `json:"steps"`
 	// Committed counts ops. Compared counts executions that were compared with an earlier commit.
 	Committed int `json:"committed"`
 	Compared  int `json:"compared"`
@@ -231,10 +262,14 @@ type Coverage struct {
 	Delivered map[string]int `json:"delivered"`
 	// Ignored has the counts of each rule of [Options.Ignore], sorted by name.
 	Ignored []IgnoredRule `json:"ignored,omitempty"`
+	// Scenarios has each scenario that was played, built in or not.
+	Scenarios []ScenarioRuns `json:"scenarios,omitempty"`
 
-	diskless bool // A restart should lead to a recovery.
-	replicas int
-	clients  int // The most that a run may have.
+	// listsScenarios is set if they are those of [Options.Scenarios].
+	listsScenarios bool
+	diskless       bool // A restart should lead to a recovery.
+	replicas       int
+	clients        int // The most that a run may have.
 	// applied is set once a state has reported what its state machine applied.
 	applied bool
 	// safetyOnly is set if deviations are ignored.
@@ -279,13 +314,14 @@ func (r *Result) requireComparison() {
 	}
 }
 
-// add adds the counts of a finished run to the coverage. directed says that it began with a script.
-func (r *Result) add(c *cluster, directed bool) {
+// add adds the counts of a finished run to the coverage. script is nil unless it began with a
+// scenario.
+func (r *Result) add(c *cluster, script *performance) {
 	r.Undecided = cmp.Or(r.Undecided, c.undecided)
 	v, counts := &r.Coverage, c.checker.Counts
 	v.Runs++
-	if directed {
-		v.Directed++
+	if script != nil {
+		v.addPerformance(script)
 	}
 	v.diskless, v.safetyOnly = c.schedule.Recovery == Diskless, c.options.SafetyOnly
 	v.countIgnored(c)
@@ -331,6 +367,11 @@ func (r *Result) add(c *cluster, directed bool) {
 // String is the report: the failures, then the coverage.
 func (r Result) String() string {
 	var b strings.Builder
+	for _, runs := range r.Coverage.Scenarios {
+		if runs.Steps != "" {
+			fmt.Fprintln(&b, runs.Steps)
+		}
+	}
 	switch {
 	case len(r.Failures) > 0:
 		for i, f := range r.Failures {
@@ -367,7 +408,7 @@ func (v Coverage) gaps() []string {
 	if v.Replies == 0 {
 		never = append(never, "replies (none reported)")
 	}
-	if missing := v.missingKinds(); v.Directed > 0 && len(missing) > 0 {
+	if missing := v.missingKinds(); len(v.Scenarios) > 0 && !v.listsScenarios && len(missing) > 0 {
 		never = append(never, `some directed schedules (no delivered message had the "kind" `+
 			strings.Join(missing, " or ")+")")
 	}
@@ -399,6 +440,7 @@ func (v Coverage) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "runs:       %d (%d directed), %d steps, longest log %d ops, highest view %d\n",
 		v.Runs, v.Directed, v.Steps, v.LongestLog, v.HighestView)
+	b.WriteString(v.describeScenarios())
 	fmt.Fprintf(&b, "protocol:   %d ops committed, %d executions compared, %d view changes, "+
 		"%d logs truncated, %d catch-ups, %d recoveries\n",
 		v.Committed, v.Compared, v.ViewChanges, v.Truncations, v.CatchUps, v.Recoveries)

@@ -188,5 +188,5 @@ func TestKeepGoingListsEachFaultOnce(t *testing.T) {
 		faults = append(faults, string(f.Class))
 	}
 	require.ElementsMatch(t, []string{"crash", "crash", "safety violation"}, faults, "%v", result)
-	require.Equal(t, 40, result.Coverage.Runs)
+	require.Equal(t, 40+5, result.Coverage.Runs, "the seeds, and the scenarios on transfers")
 }

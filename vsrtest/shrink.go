@@ -33,7 +33,7 @@ func (t *tester) shrink(f *Failure) *Failure {
 	var short *Failure
 	fails := func(c *cluster) (Schedule, bool) {
 		short = c.failure()
-		if short == nil || t.kind(short) != t.kind(f) {
+		if short == nil || t.kind(short) != t.kind(f) || short.situation != f.situation {
 			return Schedule{}, false
 		}
 		return short.Schedule, true

@@ -15,6 +15,8 @@ type stall struct {
 	symptom string
 	// starving is the replica that has not executed a request, or nil.
 	starving *int
+	// situation is set for an unmet expectation; see [cluster.situation].
+	situation string
 }
 
 func newStall(class Class, rule states.Rule, symptom, format string, args ...any) *stall {

@@ -71,8 +71,10 @@ func TestSchemasNameEveryField(t *testing.T) {
 	for name, values := range map[string][]any{
 		"node-input":  {vsrtest.Input{}},
 		"node-output": {vsrtest.Output{}, vsrtest.Message{}, vsrtest.Reply{}, vsrtest.State{}},
-		"schedule":    {vsrtest.Schedule{}, vsrtest.Step{}, vsrtest.Outage{}},
-		"states":      {vsrtest.State{}},
+		"schedule": {
+			vsrtest.Schedule{}, vsrtest.Step{}, vsrtest.Outage{}, vsrtest.Expectation{}, vsrtest.Drop{},
+		},
+		"states": {vsrtest.State{}},
 		"trace": {
 			traces.Header{},
 			traces.Event{},

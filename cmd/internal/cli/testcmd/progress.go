@@ -16,15 +16,17 @@ const progressEvery = 5 * time.Second
 
 // progress shows how far a test has come. A terminal gets a bar, and any other writer gets lines.
 type progress struct {
-	bar   *cli.Progress
-	seeds int
+	bar *cli.Progress
+	// total is the number of seeds or of scenarios, and unit says which.
+	total int
+	unit  string
 	// done counts the finished seeds, and begun the runs that have begun since the last of them.
 	done, begun atomic.Int64
 }
 
 // showProgress starts the display, and returns a function that ends it.
-func showProgress(to io.Writer, seeds int) (p *progress, stop func()) {
-	p = &progress{bar: cli.NewProgress(to), seeds: seeds}
+func showProgress(to io.Writer, unit string, total int) (p *progress, stop func()) {
+	p = &progress{bar: cli.NewProgress(to), total: total, unit: unit}
 	if p.bar != nil {
 		return p, p.bar.Clear
 	}
@@ -36,7 +38,7 @@ func showProgress(to io.Writer, seeds int) (p *progress, stop func()) {
 			case <-stopped:
 				return
 			case <-ticker.C:
-				fmt.Fprintf(to, "progress: %d of %d seeds%s, %.0f s\n", p.done.Load(), seeds,
+				fmt.Fprintf(to, "progress: %d of %d %s%s, %.0f s\n", p.done.Load(), total, unit,
 					p.shrinking(), time.Since(begin).Seconds())
 			}
 		}
@@ -52,13 +54,13 @@ func showProgress(to io.Writer, seeds int) (p *progress, stop func()) {
 func (p *progress) finished(seeds int) {
 	p.done.Store(int64(seeds))
 	p.begun.Store(0)
-	p.bar.Show("seeds", seeds, p.seeds)
+	p.bar.Show(p.unit, seeds, p.total)
 }
 
 // begin notes the beginning of a run.
 func (p *progress) begin() {
 	p.begun.Add(1)
-	p.bar.Show("seeds"+p.shrinking(), int(p.done.Load()), p.seeds)
+	p.bar.Show(p.unit+p.shrinking(), int(p.done.Load()), p.total)
 }
 
 // shrinking describes the work on a failure, or returns "". A seed is one run, after a short one

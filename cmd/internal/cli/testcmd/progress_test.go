@@ -13,7 +13,7 @@ func TestAFileGetsLinesOfProgress(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var file strings.Builder
-		p, stop := showProgress(&file, 200)
+		p, stop := showProgress(&file, "seeds", 200)
 		p.finished(7)
 		p.begin() // The run that tries the pre-vote.
 		p.begin()

@@ -93,3 +93,42 @@ func TestTestRefusesBadUsageAndBrokenProcesses(t *testing.T) {
 		require.Contains(t, stderr, want)
 	}
 }
+
+func TestTestPlaysAScenarioAndSavesAFailedExpectation(t *testing.T) {
+	t.Parallel()
+	saved := filepath.Join(t.TempDir(), "f.json")
+	path := clitest.Write(t, "s.txt", "group 4\nrequest a 0\nexpect 3 has a\n")
+	out, _ := program.Exits(t, cli.StatusFailed, "test --exec", clitest.IdleReplica, "--scenario",
+		path, "--save", saved, "--timeout", "1m", "--show-steps")
+	require.Contains(t, out, "line 2: request a 0\n")
+	require.Contains(t, out, "FAILED: liveness violation (expect); 4 replicas")
+	out, _ = program.Exits(t, cli.StatusFailed, "test --exec", clitest.IdleReplica, "--replay", saved,
+		"--timeout", "1m")
+	require.Contains(t, out, "expect 3 has a: that is not so")
+
+	for want, args := range map[string][]string{
+		"s.txt:1: ":                 {"--scenario", clitest.Write(t, "s.txt", "tick 7")},
+		"no effect with --scenario": {"--scenario", path, "--one-way"},
+		"needs --scenario":          {"--show-steps"},
+	} {
+		_, stderr := program.Exits(t, cli.StatusUsage, "test --exec true", args...)
+		require.Contains(t, stderr, want)
+	}
+}
+
+func TestScenariosListsPrintsAndWritesTheBuiltInOnes(t *testing.T) {
+	t.Parallel()
+	out, _ := program.Exits(t, cli.StatusPassed, "test scenarios")
+	require.Contains(t, out, "elected_during_transfer\n    A replica is elected while it fetches")
+	out, _ = program.Exits(t, cli.StatusPassed, "test scenarios elected_during_transfer")
+	require.Contains(t, out, "\nduring 1 executed a\n")
+	_, stderr := program.Exits(t, cli.StatusUsage, "test scenarios elected_during")
+	require.Contains(t, stderr, "elected_during_transfer")
+
+	edited := clitest.Write(t, "lost_disk_votes.txt", "tick 0")
+	_, stderr = program.Exits(t, cli.StatusUsage, "test scenarios --out", filepath.Dir(edited))
+	require.Contains(t, stderr, "has another text")
+	dir := filepath.Join(t.TempDir(), "new")
+	program.Exits(t, cli.StatusPassed, "test scenarios --out", dir)
+	require.FileExists(t, filepath.Join(dir, "lost_disk_votes.txt"))
+}

@@ -12,8 +12,8 @@ import (
 func TestEveryMutantOfThePaperHasADirectedSchedule(t *testing.T) {
 	t.Parallel()
 	for _, bug := range paper.Bugs() {
-		require.True(t, slices.ContainsFunc(scripts, func(s script) bool {
-			return s.name == string(bug)
+		require.True(t, slices.ContainsFunc(builtIn(seedFolder), func(s Scenario) bool {
+			return s.Name == string(bug)
 		}), bug)
 	}
 }

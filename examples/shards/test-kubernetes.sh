@@ -74,8 +74,8 @@ refuses 's/Policy: Parallel/Policy: Random/' 'is invalid'
 refuses 's/runAsNonRoot: true/runAsNonRoot: false/' 'would violate PodSecurity'
 validate_broker ''
 echo "PASSED: the API server accepts viewstamp.yaml and refuses three broken copies"
-for job in declare-copy rebuild; do
-	sed s/data-viewstamp-N/data-viewstamp-1/ "../deploy/kubernetes/$job.yaml" |
+for job in declare-copy rebuild volume; do
+	sed 's/\(viewstamp\|volume\)-N/\1-1/' "../deploy/kubernetes/$job.yaml" |
 		kubectl create --namespace restricted --dry-run=server --validate=strict \
 			--warnings-as-errors --filename -
 done

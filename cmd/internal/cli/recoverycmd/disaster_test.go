@@ -227,6 +227,7 @@ func giveUp(t *testing.T, program string, distance func([]byte) int) {
 	assert.Equal(t, upTo(min(len(readable), lost)), readable)
 	assert.Contains(t, c.must("client", "poll", "s", "persisted", "--level", "local", "--count", "1"),
 		"<persisted-000000>")
+	assert.Equal(t, []int{0, 1, 2}, c.awaitVerdict("give_up").Next.Nodes)
 	for i := range 3 {
 		c.nodes[i].Stop()
 	}

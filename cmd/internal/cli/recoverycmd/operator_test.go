@@ -48,8 +48,9 @@ func TestADeclaredCopyShowsInStatusAndHeals(t *testing.T) {
 	c.start(2, program)
 	c.awaitLog(1, "have reported their views")
 	c.refused("the data directory is an old copy", "status", c.admins[1], c.admins[2])
+	assert.Equal(t, []int{0}, c.awaitVerdict("start").Next.Nodes)
 	c.start(0, program)
-	c.ready()
+	c.awaitVerdict("nothing")
 	c.holds(load.acknowledged())
 }
 
@@ -76,6 +77,7 @@ func TestNoViewStartsWhileEachVoterLacksAFileOfItsWAL(t *testing.T) {
 	}
 	c.awaitLog(0, "every voter")
 	c.refused("every voter has lost synced writes", append([]string{"status"}, c.admins...)...)
+	assert.Equal(t, []int{0, 1, 2}, c.awaitVerdict("rebuild").Next.Nodes)
 
 	c.killAll()
 	for i := range 3 {

@@ -16,8 +16,13 @@ func TestOnlyAClusterThatReplacedDisksHaveStoppedNamesRecover(t *testing.T) {
 		voters, replaced, first int
 		isStopped               bool
 	}{
-		{2, 1, 0, true}, {3, 1, 0, false}, {3, 2, 0, true}, {3, 2, 1, true},
-		{4, 2, 0, true}, {5, 2, 0, false}, {5, 3, 1, true},
+		{2, 1, 0, true},
+		{3, 1, 0, false},
+		{3, 2, 0, true},
+		{3, 2, 1, true},
+		{4, 2, 0, true},
+		{5, 2, 0, false},
+		{5, 3, 1, true},
 	} {
 		t.Run(fmt.Sprintf("%d of %d from node %d", tc.replaced, tc.voters, tc.first), func(t *testing.T) {
 			t.Parallel()

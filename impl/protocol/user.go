@@ -59,8 +59,8 @@ func (u *UpdatePermissions) layout(c *coder) {
 }
 
 // SwapPermissions is the body of [CodeUpdatePermissions] with a condition, which Apache Iggy does
-// not have. It applies only if the user still has the expected name and permissions. Otherwise it is
-// rejected with [StatusResourceNotFound].
+// not have. It applies only if the user still has the expected name and permissions. Otherwise it
+// is rejected with [StatusResourceNotFound].
 type SwapPermissions struct {
 	UpdatePermissions
 	ExpectedName string

@@ -29,10 +29,10 @@ var (
 	ErrNoMember = errors.New("one of the two nodes is no member any more")
 )
 
-// errAmongReplacements refuses a meeting of a node with data and a replaced disk that has met a quorum
-// without it. The node with data must not be blamed.
-var errAmongReplacements = errors.New("one of the two nodes replaces a lost disk, and has met only " +
-	"nodes without the cluster's identity; keep the directory of the other node, which may " +
+// errAmongReplacements refuses a meeting of a node with data and a replaced disk that has met a
+// quorum without it. The node with data must not be blamed.
+var errAmongReplacements = errors.New("one of the two nodes replaces a lost disk, and has met " +
+	"only nodes without the cluster's identity; keep the directory of the other node, which may " +
 	"have the only copy of the data; if most disks were replaced, " + advice.RebuildFromAll)
 
 // strangerRemedy is the same on both sides, because one refusal does not show which side is wrong.

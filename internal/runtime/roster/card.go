@@ -49,10 +49,10 @@ func Decode(b [CardBytes]byte) Card {
 
 // whoseDirectory is the remedy for both sides of a refusal. A node on a directory of an earlier
 // cluster refuses healthy peers, so one refusal does not show which side is wrong.
-const whoseDirectory = "find out which directory has the data before you empty any, because blank " +
-	"nodes can outnumber the one that has it; stop the node whose directory is blank, replaced or of " +
-	"an earlier cluster, and if it has lost its disk, format an empty directory as a replacement " +
-	"(format --replace); " + advice.KeepDirectory
+const whoseDirectory = "find out which directory has the data before you empty any, because " +
+	"blank nodes can outnumber the one that has it; stop the node whose directory is blank, " +
+	"replaced or of an earlier cluster, and if it has lost its disk, format an empty directory as " +
+	"a replacement (format --replace); " + advice.KeepDirectory
 
 // The reasons why two nodes do not connect.
 var (

@@ -18,8 +18,8 @@ apply) cat >/dev/null ;;
 esac
 `
 
-// stoppedOnVolumes returns a cluster with the stream s whose nodes have stopped, and the folder that
-// has their volumes.
+// stoppedOnVolumes returns a cluster with the stream s whose nodes have stopped, and the folder
+// that has their volumes.
 func stoppedOnVolumes(t *testing.T) (c *cluster, volumes string) {
 	t.Helper()
 	c = startCluster(t, drill(t))
@@ -72,9 +72,9 @@ func TestTheJobRebuildsFromVolumesThatWereGathered(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(bin, "kubectl"), []byte(kubectlStub), 0o700))
 	script, err := filepath.Abs(filepath.Join(root, "examples/deploy/kubernetes/gather.sh"))
 	require.NoError(t, err)
+	env := []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "VOLUMES_ROOT=" + volumes}
 	for range 2 {
-		log, status = c.runAs([]string{"PATH=" + bin + ":" + os.Getenv("PATH"), "VOLUMES_ROOT=" + volumes},
-			script, "1", "2")
+		log, status = c.runAs(env, script, "1", "2")
 		require.Zero(t, status, log)
 	}
 	assert.Contains(t, c.runJob("rebuild.yaml", "/volumes", mounted), "0/gathered/2/data")

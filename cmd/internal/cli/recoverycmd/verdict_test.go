@@ -16,8 +16,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
-// These tests do only what "viewstamp status" says. The drills of a lost op, of lost WAL files and of
-// two histories check its verdict beside their own steps.
+// These tests do only what "viewstamp status" says. The drills of a lost op, of lost WAL files and
+// of two histories check its verdict beside their own steps.
 
 type step struct {
 	Action        string
@@ -93,7 +93,9 @@ func TestStatusLeadsFromTwoReplacedDisksToARebuild(t *testing.T) {
 	c.nodes[2].Stop()
 	c.replaceDirectory(0)
 	c.replaceDirectory(1)
-	assert.Contains(t, c.awaitVerdict("start").Next.Nodes, 2)
+	spawn.Eventually(t, "the replaced nodes answer", func() bool {
+		return slices.Equal([]int{2}, c.awaitVerdict("start").Next.Nodes)
+	})
 	c.start(2, c.program)
 	v := c.awaitVerdict("rebuild")
 	require.Equal(t, []int{2}, v.Next.Nodes)
@@ -122,8 +124,8 @@ func TestStatusLeadsToTheMoveOfANodeAtANewAddress(t *testing.T) {
 	c.holds(load.acknowledged())
 }
 
-// Two undeclared copies go on, and no node has evidence against them. Node 2 has executed an op that
-// they have lost.
+// Two undeclared copies go on, and no node has evidence against them. Node 2 has executed an op
+// that they have lost.
 func TestStatusLeadsFromAHaltedNodeToAReadyClusterAndReportsTheLoss(t *testing.T) {
 	c := startCluster(t, drill(t))
 	volumes := c.snapshotVolumes()

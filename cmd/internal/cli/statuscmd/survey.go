@@ -47,7 +47,8 @@ func judge(answers []answer) verdict {
 
 func identityOf(s *node.Status) string { return cmp.Or(s.Members, &members.Report{}).ClusterID }
 
-// reference returns the answer with the best member list: one with an identity, and then the newest.
+// reference returns the answer with the best member list: one with an identity, and then the
+// newest.
 func (all survey) reference() *node.Status {
 	version := func(s *node.Status) uint64 { return cmp.Or(s.Members, &members.Report{}).Version }
 	return slices.MaxFunc(all, func(a, b *node.Status) int {
@@ -147,10 +148,12 @@ func (all survey) isRefusedByAServingNode(s *node.Status) bool {
 	})
 }
 
-// isLeftBehind reports whether an old copy is of a past that the cluster has left: it has the log of
-// a view that no other node has reached, although one of them serves. Such a copy never heals (R40).
+// isLeftBehind reports whether an old copy is of a past that the cluster has left: it has the log
+// of a view that no other node has reached, although one of them serves. Such a copy never heals
+// (R40).
 func (all survey) isLeftBehind(s *node.Status) bool {
-	if !s.OldCopy || !slices.ContainsFunc(all, func(other *node.Status) bool { return other.Serving }) {
+	serves := func(other *node.Status) bool { return other.Serving }
+	if !s.OldCopy || !slices.ContainsFunc(all, serves) {
 		return false
 	}
 	reached := map[wire.GroupID]wire.View{}

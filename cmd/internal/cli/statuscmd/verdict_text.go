@@ -53,8 +53,11 @@ func (v verdict) String() string {
 		voters int
 		name   string
 	}{
-		{v.Voters.Intact, "intact"}, {v.Voters.Copies, "on an old copy"},
-		{v.Voters.Replaced, "replaced"}, {v.Voters.Halted, "halted"}, {v.Voters.Silent, "silent"},
+		{v.Voters.Intact, "intact"},
+		{v.Voters.Copies, "on an old copy"},
+		{v.Voters.Replaced, "replaced"},
+		{v.Voters.Halted, "halted"},
+		{v.Voters.Silent, "silent"},
 	} {
 		if count.voters > 0 {
 			counts = append(counts, fmt.Sprintf("%d %s", count.voters, count.name))

@@ -56,6 +56,8 @@ type space struct {
 	backups turns
 	// snapshotWaits is set while the last attempt at a snapshot has failed or was postponed.
 	snapshotWaits atomic.Bool
+	// lastFailure is the error of the last snapshot that has failed without stopping the node.
+	lastFailure atomic.Pointer[error]
 	// snapshotHasTurn is set while the lock backups is held on behalf of a snapshot: from the end of a
 	// backup that has delayed the snapshot until the next attempt at it has ended.
 	snapshotHasTurn atomic.Bool

@@ -31,9 +31,9 @@
 // last Sync. Errors of its disk stop the node. [CrashPoint] adds crashes between the transactions
 // of one call. The machine may change its files in the background, as a log-structured store does.
 //
-// Nodes take backups, so that frozen snapshots overlap with commands, reads and checkpoints, as far
-// as [replicate.Machine] allows. To overlap commands with an isolated read, call [Client.Sleep] in
-// that read.
+// Nodes take backups and call [replicate.Node.Checkpoint], so that frozen snapshots overlap with
+// commands, reads and checkpoints, as far as [replicate.Machine] allows. To overlap commands with
+// an isolated read, call [Client.Sleep] in that read.
 //
 // # Checks
 //

@@ -18,6 +18,10 @@ const stuckTicksMax = 500
 // takes few other snapshots.
 const backupTicks = 100
 
+// checkpointTicks is the same for the calls of Checkpoint. They are rarer, because each shortens
+// the log that a restart replays.
+const checkpointTicks = 400
+
 // faults has the rates that the seed has chosen. The zero value has no faults.
 type faults struct {
 	network testbed.NetworkRates
@@ -135,6 +139,9 @@ func (s *simulation) injectFaults() {
 	if s.random.Chance(1, backupTicks) {
 		s.pickNode().boot.backUp()
 	}
+	if s.random.Chance(1, checkpointTicks) {
+		s.pickNode().boot.checkpoint()
+	}
 	n, rate := s.pickFaultyNode(), s.faults.rate
 	s.cluster.Network.ChangeLinks()
 	s.cluster.InjectCrashOfAll(0, rate/2)
@@ -177,6 +184,18 @@ func (b *boot) backUp() {
 		ctx, cancel := context.WithTimeout(b.lifetime, backupTicks*tick)
 		defer cancel()
 		_, _ = b.engine.Backup(ctx, io.Discard) // A fault may hit it. The machine checks the bytes.
+	})
+}
+
+// checkpoint starts a checkpoint on demand, at an op at which the peers take none.
+func (b *boot) checkpoint() {
+	if !b.running() {
+		return
+	}
+	b.sim.spawn(func() {
+		ctx, cancel := context.WithTimeout(b.lifetime, checkpointTicks*tick)
+		defer cancel()
+		_ = b.engine.Checkpoint(ctx) // A fault may hit it. A later boot checks the snapshot.
 	})
 }
 

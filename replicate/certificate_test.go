@@ -13,7 +13,7 @@ import (
 
 // Node 0's certificate has expired. The handshakes use an earlier time, so that the nodes are
 // connected as if they had been since then.
-func TestANodeIsNotReadyWithAnExpiredCertificateUntilThatIsRenewed(t *testing.T) {
+func TestANodeIsNotReadyWithAnExpiredCertificateUntilThatIsRenewedOnSockets(t *testing.T) {
 	t.Parallel()
 	now := time.Now() //nolint:forbidigo // Real nodes judge certificates by the wall clock.
 	root := meshtest.Sign(nil, now.Add(time.Hour))
@@ -23,7 +23,7 @@ func TestANodeIsNotReadyWithAnExpiredCertificateUntilThatIsRenewed(t *testing.T)
 	}
 	var own atomic.Pointer[tls.Certificate]
 	own.Store(sign(-time.Minute))
-	c := formatted[*counter](t, 2)
+	c := formattedOnSockets[*counter](t, 2)
 	for i := range 2 {
 		c.configs[i].TLS = &tls.Config{
 			RootCAs: meshtest.Trusting(root), ClientCAs: meshtest.Trusting(root),

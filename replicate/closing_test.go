@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -45,7 +46,9 @@ func replaceMachine[M replicate.Machine](t *testing.T, newMachine func() M) *rep
 		c.open(i, newCounter)
 		c.submit(i, "")
 	}
-	last := &cluster[M]{t: t, ctx: c.ctx, configs: c.configs[2:], nodes: []*replicate.Node[M]{nil}}
+	last := &cluster[M]{
+		t: t, ctx: c.ctx, configs: []replicate.Config{c.listening(2)}, nodes: []*replicate.Node[M]{nil},
+	}
 	t.Cleanup(last.closeAll)
 	last.open(0, newMachine)
 	last.submit(0, "")
@@ -55,40 +58,46 @@ func replaceMachine[M replicate.Machine](t *testing.T, newMachine func() M) *rep
 
 func TestMachineKeepsTheFileThatItEmbeds(t *testing.T) {
 	t.Parallel()
-	file, err := os.Create(filepath.Join(t.TempDir(), "audit.log"))
-	require.NoError(t, err)
-	var made atomic.Int32
-	node := replaceMachine(t, func() journal { made.Add(1); return journal{&counter{}, file} })
-	require.NoError(t, node.Close())
-	require.Greater(t, made.Load(), int32(1))
-	require.NoError(t, file.Close(), "the program closes it first")
+	synctest.Test(t, func(t *testing.T) {
+		file, err := os.Create(filepath.Join(t.TempDir(), "audit.log"))
+		require.NoError(t, err)
+		var made atomic.Int32
+		node := replaceMachine(t, func() journal { made.Add(1); return journal{&counter{}, file} })
+		require.NoError(t, node.Close())
+		require.Greater(t, made.Load(), int32(1))
+		require.NoError(t, file.Close(), "the program closes it first")
+	})
 }
 
 func TestReplacedMachineIsClosedAtOnceOnlyIfItAsks(t *testing.T) {
 	t.Parallel()
-	for _, asks := range []bool{false, true} {
-		var made, closed atomic.Int32
-		node := replaceMachine(t, func() replicate.Machine {
-			made.Add(1)
-			m := &hooked{close: func() { closed.Add(1) }}
-			if asks {
-				return owner{m}
-			}
-			return m
-		})
-		require.Greater(t, made.Load(), int32(1))
-		assert.Equal(t, asks, closed.Load() > 0)
-		require.NoError(t, node.Close())
-		assert.Equal(t, made.Load(), closed.Load())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		for _, asks := range []bool{false, true} {
+			var made, closed atomic.Int32
+			node := replaceMachine(t, func() replicate.Machine {
+				made.Add(1)
+				m := &hooked{close: func() { closed.Add(1) }}
+				if asks {
+					return owner{m}
+				}
+				return m
+			})
+			require.Greater(t, made.Load(), int32(1))
+			assert.Equal(t, asks, closed.Load() > 0)
+			require.NoError(t, node.Close())
+			assert.Equal(t, made.Load(), closed.Load())
+		}
+	})
 }
 
 func TestErrorOfTheConstructorIsReturned(t *testing.T) {
 	t.Parallel()
-	c, locked := formatted[*counter](t, 1), errors.New("the database is locked")
-	_, err := replicate.OpenFunc(c.configs[0], func() (*counter, error) { return nil, locked })
-	require.ErrorIs(t, err, locked)
-	c.open(0, newCounter)
-	_, err = replicate.OpenFunc(c.configs[0], func() (*counter, error) { return nil, locked })
-	require.ErrorContains(t, err, "another process uses it", "the directory is locked first")
+	synctest.Test(t, func(t *testing.T) {
+		c, locked := formatted[*counter](t, 1), errors.New("the database is locked")
+		_, err := replicate.OpenFunc(c.listening(0), func() (*counter, error) { return nil, locked })
+		require.ErrorIs(t, err, locked)
+		c.open(0, newCounter)
+		_, err = replicate.OpenFunc(c.listening(0), func() (*counter, error) { return nil, locked })
+		require.ErrorContains(t, err, "another process uses it", "the directory is locked first")
+	})
 }

@@ -10,7 +10,9 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -59,7 +61,7 @@ type cluster[M replicate.Machine] struct {
 	configs []replicate.Config
 	nodes   []*replicate.Node[M]
 	log     syncedBuffer
-	// pipes is the network of [formattedOnNetwork], and at has the address at which each node listens
+	// pipes is the network of [formatted], and at has the address at which each node listens
 	// there.
 	pipes *network
 	at    []string
@@ -82,9 +84,12 @@ func (b *syncedBuffer) String() string {
 	return b.buffer.String()
 }
 
-// formatted returns a cluster whose nodes are not open yet.
-func formatted[M replicate.Machine](t testing.TB, size int) *cluster[M] {
+// formattedOnSockets is [formatted] for a test that needs real sockets, or nodes without a key. Such
+// nodes have real timers, so the test runs apart from the simulators, in make test-processes.
+func formattedOnSockets[M replicate.Machine](t *testing.T, size int) *cluster[M] {
 	t.Helper()
+	name, _, _ := strings.Cut(t.Name(), "/")
+	require.True(t, strings.HasSuffix(name, "OnSockets"), "the Makefile selects the test by that suffix")
 	peers, err := ports.Free(size)
 	require.NoError(t, err)
 	return formattedWith[M](t, peers)
@@ -94,7 +99,7 @@ func formattedWith[M replicate.Machine](t testing.TB, peers []string) *cluster[M
 	t.Helper()
 	size := len(peers)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	c := &cluster[M]{t: t, ctx: ctx, nodes: make([]*replicate.Node[M], size)}
+	c := &cluster[M]{t: t, ctx: ctx, nodes: make([]*replicate.Node[M], size), at: slices.Clone(peers)}
 	root, log := t.TempDir(), slog.New(slog.NewTextHandler(&c.log, nil))
 	for i := range size {
 		c.configs = append(c.configs, replicate.Config{
@@ -120,14 +125,28 @@ func started[M replicate.Machine](t *testing.T, size int, newMachine func() M) *
 	return c
 }
 
-func (c *cluster[M]) open(i int, newMachine func() M) {
-	c.t.Helper()
+func startedOnSockets[M replicate.Machine](t *testing.T, size int, machine func() M) *cluster[M] {
+	t.Helper()
+	c := formattedOnSockets[M](t, size)
+	c.openAll(machine)
+	return c
+}
+
+// listening returns the configuration for one start of a node. On pipes it has a new listener,
+// unless the test has set one for this start.
+func (c *cluster[M]) listening(i int) replicate.Config {
 	config := c.configs[i]
-	if c.pipes != nil {
+	c.configs[i].Listener = nil
+	if c.pipes != nil && config.Listener == nil {
 		config.Listener = c.pipes.listen(i, c.at[i])
 	}
+	return config
+}
+
+func (c *cluster[M]) open(i int, newMachine func() M) {
+	c.t.Helper()
 	var err error
-	c.nodes[i], err = replicate.Open(config, newMachine)
+	c.nodes[i], err = replicate.Open(c.listening(i), newMachine)
 	require.NoError(c.t, err)
 }
 

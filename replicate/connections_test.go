@@ -5,11 +5,9 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -22,46 +20,15 @@ import (
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
-// pipes is a network in memory. It maps each address to its *inbox.
-type pipes struct{ sync.Map }
-
-func (p *pipes) listen(address string) net.Listener {
-	in := newInbox()
-	p.Store(address, in)
-	return in
-}
-
-func (p *pipes) dial(_ context.Context, address string) (net.Conn, error) {
-	in, listens := p.Load(address)
-	if !listens {
-		return nil, fmt.Errorf("nothing listens at %s", address)
-	}
-	near, far := net.Pipe()
-	go in.(*inbox).deliver(far)
-	return near, nil
-}
-
-// onPipes returns a formatted cluster whose nodes have a key, and addresses that do not resolve.
-func onPipes(t *testing.T, size int) (*cluster[*counter], *pipes) {
+// withListeners returns a formatted cluster whose configurations have the listeners for their first
+// starts, so that a test can wrap them.
+func withListeners(t *testing.T, size int) *cluster[*counter] {
 	t.Helper()
-	var peers []string
-	for i := range size {
-		peers = append(peers, fmt.Sprintf("node-%d.invalid:1", i))
+	c := formatted[*counter](t, size)
+	for i := range c.configs {
+		c.configs[i] = c.listening(i)
 	}
-	c, network := formattedWith[*counter](t, peers), new(pipes)
-	for i, address := range peers {
-		config := &c.configs[i]
-		config.Key = []byte("the key of this test")
-		config.Listener, config.Dial = network.listen(address), network.dial
-	}
-	return c, network
-}
-
-// reopen starts a stopped node with a new listener.
-func (p *pipes) reopen(c *cluster[*counter], i int) {
-	c.t.Helper()
-	c.configs[i].Listener = p.listen(c.configs[i].Peers[i])
-	c.open(i, newCounter)
+	return c
 }
 
 // ticketedTLS returns settings with which each node accepts the others, whatever their addresses.
@@ -130,7 +97,7 @@ func (c tapped) Write(p []byte) (int, error) {
 func TestThreeNodesRunOnPipesWithAFakeClock(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, network := onPipes(t, 3)
+		c := withListeners(t, 3)
 		c.openAll(newCounter)
 		assert.Equal(t, "1", c.submit(1, ""))
 
@@ -141,15 +108,14 @@ func TestThreeNodesRunOnPipesWithAFakeClock(t *testing.T) {
 		assert.Equal(t, "2", c.submit(other, ""))
 
 		require.NoError(t, replicate.Join(c.ctx, c.configs[lost], peers[lost], peers[other]))
-		network.reopen(c, lost)
+		c.open(lost, newCounter)
 		assert.Equal(t, 2, countAt(c, lost))
 	})
 }
 
 func TestNodesEncryptOverConnectionsOfAnyType(t *testing.T) {
 	t.Parallel()
-	own, nodes := ticketedTLS(), ticketedTLS()
-	own.ClientSessionCache = nil // On a bare pipe, package tls can deadlock when it resumes a session.
+	var own, nodes *tls.Config // Each run makes them, because their validity follows its clock.
 	ownTLS := func(config *replicate.Config) {
 		wrapConnections(config, func(conn net.Conn) net.Conn { return tls.Server(conn, own) },
 			func(conn net.Conn) net.Conn { return tls.Client(conn, own) })
@@ -162,20 +128,24 @@ func TestNodesEncryptOverConnectionsOfAnyType(t *testing.T) {
 		"both kinds of TLS": func(c *replicate.Config) { ownTLS(c); certificates(c) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c, _ := onPipes(t, 2)
-			var written syncedBuffer
-			tap := func(conn net.Conn) net.Conn { return tapped{conn, &written} }
-			for i := range c.configs {
-				wrapConnections(&c.configs[i], tap, tap)
-				change(&c.configs[i])
-			}
-			c.openAll(newCounter)
-			c.submit(0, "a secret command")
-			c.submit(1, string(bytes.Repeat([]byte("large"), 100_000)))
-			assert.Equal(t, 2, countAt(c, 0))
-			assert.NotEmpty(t, written.String())
-			assert.NotContains(t, written.String(), "a secret command")
+			synctest.Test(t, func(t *testing.T) {
+				own, nodes = ticketedTLS(), ticketedTLS()
+				// On a bare pipe, package tls can deadlock when it resumes a session.
+				own.ClientSessionCache = nil
+				c := withListeners(t, 2)
+				var written syncedBuffer
+				tap := func(conn net.Conn) net.Conn { return tapped{conn, &written} }
+				for i := range c.configs {
+					wrapConnections(&c.configs[i], tap, tap)
+					change(&c.configs[i])
+				}
+				c.openAll(newCounter)
+				c.submit(0, "a secret command")
+				c.submit(1, string(bytes.Repeat([]byte("large"), 100_000)))
+				assert.Equal(t, 2, countAt(c, 0))
+				assert.NotEmpty(t, written.String())
+				assert.NotContains(t, written.String(), "a secret command")
+			})
 		})
 	}
 }
@@ -184,7 +154,7 @@ func TestNodesEncryptOverConnectionsOfAnyType(t *testing.T) {
 func TestARefusalOnAPipeHasItsReason(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, _ := onPipes(t, 2)
+		c := withListeners(t, 2)
 		c.configs[0].TLS = ticketedTLS()
 		wrapConnections(&c.configs[0], newOddConn, newOddConn) // The refusal logs the address.
 		c.open(0, newCounter)
@@ -202,17 +172,20 @@ func TestARefusalOnAPipeHasItsReason(t *testing.T) {
 func TestNodesOnPipesTurnTLSOnOneAtATimeOnlyIfTheyHaveAKey(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, network := onPipes(t, 2)
+		c := withListeners(t, 2)
 		c.openAll(newCounter)
 		c.submit(0, "")
 		require.NoError(t, c.nodes[0].Close())
 		c.configs[0].TLS = ticketedTLS()
-		network.reopen(c, 0)
+		c.open(0, newCounter)
 		assert.Equal(t, "2", c.submit(0, ""))
 	})
+}
 
-	// The listener is on loopback, but a proxy could forward anyone's connections to it.
-	c := started(t, 1, newCounter)
+// The listener is on loopback, but a proxy could forward anyone's connections to it.
+func TestANodeWithItsOwnListenerAndNoKeyTakesOnlyTLSOnSockets(t *testing.T) {
+	t.Parallel()
+	c := startedOnSockets(t, 1, newCounter)
 	require.NoError(t, c.nodes[0].Close())
 	c.configs[0].TLS, c.configs[0].Listener = ticketedTLS(), must(net.Listen("tcp", "127.0.0.1:0"))
 	c.open(0, newCounter)
@@ -228,7 +201,7 @@ func (unclosable) Close() error { return nil }
 func TestCloseWaitsForNeitherAnAcceptNorADialThatItCannotEnd(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, network := onPipes(t, 2)
+		c := withListeners(t, 2)
 		listener, hung := c.configs[0].Listener, make(chan struct{})
 		defer func() { _ = listener.Close() }()
 		defer close(hung)
@@ -241,7 +214,7 @@ func TestCloseWaitsForNeitherAnAcceptNorADialThatItCannotEnd(t *testing.T) {
 		synctest.Wait()
 		require.NoError(t, c.nodes[0].Close())
 
-		c.configs[0].Dial = network.dial
+		c.configs[0].Dial = c.pipes.dialerOf(0)
 		c.openAll(newCounter) // The first node's Accept is still pending.
 		assert.Equal(t, "1", c.submit(0, ""))
 	})
@@ -257,39 +230,41 @@ func (l *counted) Close() error { l.closes.Add(1); return l.Listener.Close() }
 
 func TestEachFailedOpenClosesTheListenerOnce(t *testing.T) {
 	t.Parallel()
-	c, _ := onPipes(t, 1)
-	valid := func() (*counter, error) { return newCounter(), nil }
-	fails := func(cause string, newMachine func() (*counter, error), change func(*replicate.Config)) {
-		config, listener := c.configs[0], &counted{Listener: newInbox()}
-		config.Listener = listener
-		change(&config)
-		_, err := replicate.OpenFunc(config, newMachine)
-		require.ErrorContains(t, err, cause)
-		assert.EqualValues(t, 1, listener.closes.Load(), cause)
-	}
-	for cause, change := range map[string]func(*replicate.Config){
-		"Config.Dir is empty": func(c *replicate.Config) { c.Dir = "" },
-		"not formatted":       func(c *replicate.Config) { c.Dir = filepath.Join(c.Dir, "missing") },
-		"Config.Key is empty": func(c *replicate.Config) { c.Key = nil },
-		"are both set":        func(c *replicate.Config) { c.Listen = "127.0.0.1:1" },
-		"Config.FeatureLevel": func(c *replicate.Config) { c.FeatureLevel = -1 },
-		"has no port":         func(c *replicate.Config) { c.Peers = []string{"127.0.0.1:0"} },
-	} {
-		fails(cause, valid, change)
-	}
-	fails("newMachine is nil", nil, func(*replicate.Config) {})
-	fails("no database", func() (*counter, error) { return nil, errors.New("no database") },
-		func(*replicate.Config) {})
+	synctest.Test(t, func(t *testing.T) {
+		c := withListeners(t, 1)
+		valid := func() (*counter, error) { return newCounter(), nil }
+		fails := func(cause string, newMachine func() (*counter, error), change func(*replicate.Config)) {
+			config, listener := c.configs[0], &counted{Listener: newInbox()}
+			config.Listener = listener
+			change(&config)
+			_, err := replicate.OpenFunc(config, newMachine)
+			require.ErrorContains(t, err, cause)
+			assert.EqualValues(t, 1, listener.closes.Load(), cause)
+		}
+		for cause, change := range map[string]func(*replicate.Config){
+			"Config.Dir is empty": func(c *replicate.Config) { c.Dir = "" },
+			"not formatted":       func(c *replicate.Config) { c.Dir = filepath.Join(c.Dir, "missing") },
+			"Config.Key is empty": func(c *replicate.Config) { c.Key = nil },
+			"are both set":        func(c *replicate.Config) { c.Listen = "127.0.0.1:1" },
+			"Config.FeatureLevel": func(c *replicate.Config) { c.FeatureLevel = -1 },
+			"has no port":         func(c *replicate.Config) { c.Peers = []string{"127.0.0.1:0"} },
+		} {
+			fails(cause, valid, change)
+		}
+		fails("newMachine is nil", nil, func(*replicate.Config) {})
+		fails("no database", func() (*counter, error) { return nil, errors.New("no database") },
+			func(*replicate.Config) {})
+	})
 }
 
 func TestOwnConnectionsRequireAuthenticationEvenOnLoopback(t *testing.T) {
 	t.Parallel()
-	c := formatted[*counter](t, 1)
+	c := formattedWith[*counter](t, []string{"127.0.0.1:1"})
 	unverified := ticketedTLS()
 	unverified.ClientAuth = tls.NoClientCert
 	for _, change := range []func(*replicate.Config){
 		func(c *replicate.Config) { c.Listener = newInbox() },
-		func(c *replicate.Config) { c.Dial = new(pipes).dial },
+		func(c *replicate.Config) { c.Dial = new(network).dialerOf(0) },
 		func(c *replicate.Config) { c.Listener, c.TLS = newInbox(), unverified },
 	} {
 		config := c.configs[0]
@@ -304,7 +279,7 @@ func TestOwnConnectionsRequireAuthenticationEvenOnLoopback(t *testing.T) {
 func TestAFirstNodeIsListedAtTheAddressOfItsOwnListener(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, _ := onPipes(t, 1)
+		c := withListeners(t, 1)
 		c.configs[0].Peers, c.configs[0].Listener = []string{":0"}, located{newInbox()}
 		c.open(0, newCounter)
 		assert.Equal(t, "192.0.2.1:7000", c.self(0).Address)
@@ -319,19 +294,14 @@ func (located) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1),
 func TestWithADialerAFirstNodeAtAWildcardTakesAnyPeer(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, network := onPipes(t, 1)
-		const first, second = "0.0.0.0:7000", "second.invalid:1"
-		c.configs[0].Peers = []string{first}
-		network.reopen(c, 0)
-		added := make(chan error, 1)
+		c := formatted[*counter](t, 1)
+		const first = "0.0.0.0:7000"
+		c.configs[0].Peers, c.at[0] = []string{first}, first
+		c.open(0, newCounter)
+		c.reserve()
+		second, added := c.at[1], make(chan error, 1)
 		go func() { added <- c.nodes[0].AddMember(c.ctx, second) }()
-
-		config := replicate.Config{
-			Dir: t.TempDir(), Key: c.configs[0].Key, Log: c.configs[0].Log,
-			Listener: network.listen(second), Dial: network.dial,
-		}
-		require.NoError(t, replicate.Join(c.ctx, config, second, first))
-		c.configs, c.nodes = append(c.configs, config), append(c.nodes, nil)
+		require.NoError(t, replicate.Join(c.ctx, c.configs[1], second, first))
 		c.open(1, newCounter)
 		require.NoError(t, <-added)
 		assert.Equal(t, "1", c.submit(1, ""))
@@ -342,12 +312,12 @@ func TestWithADialerAFirstNodeAtAWildcardTakesAnyPeer(t *testing.T) {
 func TestANodeKeepsItsListenerWhileItHealsFromAnOldCopy(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, network := onPipes(t, 3)
+		c := withListeners(t, 3)
 		c.openAll(newCounter)
 		c.submit(0, "")
 		require.NoError(t, c.nodes[1].Close())
 		require.NoError(t, replicate.DeclareCopy(c.configs[1]))
-		listener := &counted{Listener: network.listen(c.configs[1].Peers[1])}
+		listener := &counted{Listener: c.listening(1).Listener}
 		c.configs[1].Listener = listener
 		c.open(1, newCounter)
 		c.awaitLog(1, "the old copy is repaired")
@@ -363,7 +333,7 @@ func TestANodeKeepsItsListenerWhileItHealsFromAnOldCopy(t *testing.T) {
 func TestJoinDoesNotWaitForTheNodesOwnListener(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, _ := onPipes(t, 2)
+		c := withListeners(t, 2)
 		c.open(0, newCounter)
 		joining := c.configs[1]
 		joining.Dir = t.TempDir()

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -95,7 +97,7 @@ var _ replicate.Durable = onDisk{}
 func (c *cluster[M]) killedCopy(i int) replicate.Config {
 	c.t.Helper()
 	config := c.configs[i]
-	c.eventually(func() bool { // A file may vanish during the copy.
+	c.eventually(func() bool {   // A file may vanish during the copy.
 		config.Dir = c.t.TempDir()
 		return os.CopyFS(config.Dir, os.DirFS(c.configs[i].Dir)) == nil
 	})
@@ -104,40 +106,44 @@ func (c *cluster[M]) killedCopy(i int) replicate.Config {
 
 func TestMachineOnDiskGetsOnlyTheCommandsThatItLacks(t *testing.T) {
 	t.Parallel()
-	files := &volume{}
-	c := started(t, 1, files.open)
-	c.submit(0, "")
-	require.NoError(t, c.nodes[0].Close()) // The checkpoint has one command.
-	c.open(0, files.open)
-	c.submit(0, "")
-	behindLog := files.copy()
-	c.submit(0, "")
-	killed := c.killedCopy(0)
-	require.NoError(t, c.nodes[0].Close())
-	applied, snapshots, restores := files.calls()
-	assert.Equal(t, []int{3, 0, 0}, []int{applied, snapshots, restores})
+	synctest.Test(t, func(t *testing.T) {
+		files := &volume{}
+		c := started(t, 1, files.open)
+		c.submit(0, "")
+		require.NoError(t, c.nodes[0].Close()) // The checkpoint has one command.
+		c.open(0, files.open)
+		c.submit(0, "")
+		behindLog := files.copy()
+		c.submit(0, "")
+		killed := c.killedCopy(0)
+		require.NoError(t, c.nodes[0].Close())
+		applied, snapshots, restores := files.calls()
+		assert.Equal(t, []int{3, 0, 0}, []int{applied, snapshots, restores})
 
-	c.configs[0] = killed
-	c.open(0, behindLog.open)
-	assert.Equal(t, "4", c.submit(0, ""))
-	applied, _, restores = behindLog.calls()
-	assert.Equal(t, []int{2, 0}, []int{applied, restores})
+		c.configs[0] = killed
+		c.open(0, behindLog.open)
+		assert.Equal(t, "4", c.submit(0, ""))
+		applied, _, restores = behindLog.calls()
+		assert.Equal(t, []int{2, 0}, []int{applied, restores})
+	})
 }
 
 func TestMachineOnDiskMustBelongToItsDirectory(t *testing.T) {
 	t.Parallel()
-	files := &volume{}
-	c := started(t, 1, files.open)
-	c.submit(0, "")
-	require.NoError(t, c.nodes[0].Close())
-	_, err := replicate.Open(c.configs[0], new(volume).open)
-	require.ErrorContains(t, err, "the machine's files are lost or old")
-	require.ErrorContains(t, err, "a copy from another node")
-	require.ErrorContains(t, err, "only while enough other nodes are ready")
-	_, err = replicate.Open(c.configs[0], newCounter)
-	require.ErrorContains(t, err, "it needs a Durable machine")
-	_, err = replicate.Open(formatted[onDisk](t, 1).configs[0], files.open)
-	require.ErrorContains(t, err, "remove the machine's files")
+	synctest.Test(t, func(t *testing.T) {
+		files := &volume{}
+		c := started(t, 1, files.open)
+		c.submit(0, "")
+		require.NoError(t, c.nodes[0].Close())
+		_, err := replicate.Open(c.listening(0), new(volume).open)
+		require.ErrorContains(t, err, "the machine's files are lost or old")
+		require.ErrorContains(t, err, "a copy from another node")
+		require.ErrorContains(t, err, "only while enough other nodes are ready")
+		_, err = replicate.Open(c.listening(0), newCounter)
+		require.ErrorContains(t, err, "it needs a Durable machine")
+		_, err = replicate.Open(formatted[onDisk](t, 1).listening(0), files.open)
+		require.ErrorContains(t, err, "remove the machine's files")
+	})
 }
 
 // withoutSync has a Sync that is not that of a Durable.
@@ -147,9 +153,11 @@ func (withoutSync) Sync() {}
 
 func TestMachineThatIsAlmostDurableIsRefused(t *testing.T) {
 	t.Parallel()
-	open := func() withoutSync { return withoutSync{new(volume).open()} }
-	_, err := replicate.Open(formatted[withoutSync](t, 1).configs[0], open)
-	require.ErrorContains(t, err, "add the method Sync() error")
+	synctest.Test(t, func(t *testing.T) {
+		open := func() withoutSync { return withoutSync{new(volume).open()} }
+		_, err := replicate.Open(formatted[withoutSync](t, 1).listening(0), open)
+		require.ErrorContains(t, err, "add the method Sync() error")
+	})
 }
 
 // storesOp takes a command's op for its index.
@@ -163,64 +171,72 @@ func (d storesOp) ApplyBatch(commands []replicate.Command) ([][]byte, error) {
 
 func TestMachineThatStoresAWrongIndexStopsItsNode(t *testing.T) {
 	t.Parallel()
-	c := formatted[storesOp](t, 1)
-	node, err := replicate.Open(c.configs[0], func() storesOp { return storesOp{new(volume).open()} })
-	require.NoError(t, err)
-	defer func() { _ = node.Close() }()
-	_, err = node.Submit(c.ctx, nil)
-	require.Error(t, err)
-	require.ErrorContains(t, node.Wait(), "store the Index of each batch's last command")
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[storesOp](t, 1)
+		node, err := replicate.Open(c.listening(0), func() storesOp { return storesOp{new(volume).open()} })
+		require.NoError(t, err)
+		defer func() { _ = node.Close() }()
+		_, err = node.Submit(c.ctx, nil)
+		require.Error(t, err)
+		require.ErrorContains(t, node.Wait(), "store the Index of each batch's last command")
+	})
 }
 
 func TestAForeignFileInTheDataDirectoryStopsNoStart(t *testing.T) {
 	t.Parallel()
-	config := formatted[onDisk](t, 1).configs[0]
-	require.NoError(t, os.WriteFile(filepath.Join(config.Dir, "NOBACKUP"), nil, 0o600))
-	node, err := replicate.Open(config, new(volume).open)
-	require.NoError(t, err)
-	require.NoError(t, node.Close())
+	synctest.Test(t, func(t *testing.T) {
+		config := formatted[onDisk](t, 1).listening(0)
+		require.NoError(t, os.WriteFile(filepath.Join(config.Dir, "NOBACKUP"), nil, 0o600))
+		node, err := replicate.Open(config, new(volume).open)
+		require.NoError(t, err)
+		require.NoError(t, node.Close())
+	})
 }
 
 func TestMachineInMemoryMovesToDisk(t *testing.T) {
 	t.Parallel()
-	c := started(t, 1, newCounter)
-	c.submit(0, "")
-	require.NoError(t, c.nodes[0].Close())
-	files := &volume{}
-	for _, want := range []string{"2", "3"} {
-		node, err := replicate.Open(c.configs[0], files.open)
-		require.NoError(t, err)
-		result, err := node.Submit(c.ctx, nil)
-		require.NoError(t, err)
-		assert.Equal(t, want, string(result))
-		require.NoError(t, node.Close())
-	}
-	_, _, restores := files.calls()
-	assert.Equal(t, 1, restores)
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 1, newCounter)
+		c.submit(0, "")
+		require.NoError(t, c.nodes[0].Close())
+		files := &volume{}
+		for _, want := range []string{"2", "3"} {
+			node, err := replicate.Open(c.listening(0), files.open)
+			require.NoError(t, err)
+			result, err := node.Submit(c.ctx, nil)
+			require.NoError(t, err)
+			assert.Equal(t, want, string(result))
+			require.NoError(t, node.Close())
+		}
+		_, _, restores := files.calls()
+		assert.Equal(t, 1, restores)
+	})
 }
 
 func TestMachineOnDiskWritesASnapshotOnlyForAPeer(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c, volumes := formatted[onDisk](t, 3), []*volume{{}, {}, {}}
-	for i, v := range volumes {
-		c.open(i, v.open)
-	}
-	c.await(2, ready)
-	commands := c.fillLog(0) + c.fillLog(0)
-	for i := range 2 {
-		c.eventually(func() bool { return c.nodes[i].Metrics()["snapshots_total"] >= 1 })
-	}
-	if c.nodes[2].Metrics()["transfers_total"] == 0 { // On a busy computer it may have lagged.
-		_, snapshots, _ := volumes[0].calls()
-		assert.Zero(t, snapshots)
-	}
-	replacement := &volume{}
-	c.replaceDisk(2, replacement.open)
-	c.await(2, ready)
-	assert.Equal(t, strconv.Itoa(commands+1), c.submit(2, ""))
-	c.read(2, func(d onDisk) { assert.Equal(t, commands+1, d.Count) })
-	assert.Zero(t, c.nodes[0].Metrics()["snapshot_mismatches_total"])
+	synctest.Test(t, func(t *testing.T) {
+		c, volumes := formatted[onDisk](t, 3), []*volume{{}, {}, {}}
+		for i, v := range volumes {
+			c.open(i, v.open)
+		}
+		c.await(2, ready)
+		commands := c.fillLog(0) + c.fillLog(0)
+		for i := range 2 {
+			c.eventually(func() bool { return c.nodes[i].Metrics()["snapshots_total"] >= 1 })
+		}
+		if c.nodes[2].Metrics()["transfers_total"] == 0 { // On a busy computer it may have lagged.
+			_, snapshots, _ := volumes[0].calls()
+			assert.Zero(t, snapshots)
+		}
+		replacement := &volume{}
+		c.replaceDisk(2, replacement.open)
+		c.await(2, ready)
+		assert.Equal(t, strconv.Itoa(commands+1), c.submit(2, ""))
+		c.read(2, func(d onDisk) { assert.Equal(t, commands+1, d.Count) })
+		assert.Zero(t, c.nodes[0].Metrics()["snapshot_mismatches_total"])
+	})
 }
 
 // physical has snapshots that differ between nodes, as copies of a database file do.
@@ -231,23 +247,26 @@ func (p physical) StateDigest() []byte { return fmt.Append(nil, p.Count) }
 func TestDigestsAreComparedInPlaceOfSnapshots(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := formatted[physical](t, 3)
-	for i := range c.nodes {
-		c.open(i, func() physical {
-			return physical{&hooked{
-				counter: *skewed(i / 2)(),
-				snapshot: func(w io.Writer) error {
-					_, err := fmt.Fprint(w, "free pages of node ", i)
-					return err
-				},
-			}}
-		})
-	}
-	c.await(2, ready)
-	for c.nodes[2].Status().Err == nil && c.ctx.Err() == nil {
-		c.fillLog(0)
-	}
-	require.ErrorIs(t, c.nodes[2].Wait(), replicate.ErrDiverged, "only its contents differ")
-	c.submit(0, "")
-	c.submit(1, "")
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[physical](t, 3)
+		for i := range c.nodes {
+			c.open(i, func() physical {
+				return physical{&hooked{
+					counter: *skewed(i / 2)(),
+					snapshot: func(w io.Writer) error {
+						_, err := fmt.Fprint(w, "free pages of node ", i)
+						return err
+					},
+				}}
+			})
+		}
+		c.await(2, ready)
+		for c.nodes[2].Status().Err == nil && c.ctx.Err() == nil {
+			c.fillLog(0)
+			pass(time.Second)
+		}
+		require.ErrorIs(t, c.nodes[2].Wait(), replicate.ErrDiverged, "only its contents differ")
+		c.submit(0, "")
+		c.submit(1, "")
+	})
 }

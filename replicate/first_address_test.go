@@ -14,7 +14,7 @@ import (
 // firstAt formats a cluster of one node. peer returns its entry of Peers for a free port.
 func firstAt(t *testing.T, peer func(port string) string) (c *cluster[*counter], free string) {
 	t.Helper()
-	c = formatted[*counter](t, 1)
+	c = formattedOnSockets[*counter](t, 1)
 	free = c.configs[0].Peers[0]
 	_, port, err := net.SplitHostPort(free)
 	require.NoError(t, err)
@@ -22,7 +22,7 @@ func firstAt(t *testing.T, peer func(port string) string) (c *cluster[*counter],
 	return c, free
 }
 
-func TestAFirstNodeIsListedWhereItListens(t *testing.T) {
+func TestAFirstNodeIsListedWhereItListensOnSockets(t *testing.T) {
 	t.Parallel()
 	c, free := firstAt(t, func(port string) string { return ":" + port })
 	c.configs[0].Listen = free
@@ -35,7 +35,7 @@ func TestAFirstNodeIsListedWhereItListens(t *testing.T) {
 	c.submit(c.add(newCounter), "")
 }
 
-func TestAFirstNodeAtAWildcardTakesOnlyPeersOnLoopbackUntilItMoves(t *testing.T) {
+func TestAFirstNodeAtAWildcardTakesOnlyPeersOnLoopbackUntilItMovesOnSockets(t *testing.T) {
 	t.Parallel()
 	for _, host := range []string{"", "0.0.0.0"} {
 		c, free := firstAt(t, func(port string) string { return net.JoinHostPort(host, port) })
@@ -52,7 +52,7 @@ func TestAFirstNodeAtAWildcardTakesOnlyPeersOnLoopbackUntilItMoves(t *testing.T)
 	}
 }
 
-func TestAFirstNodeAtAWildcardGrowsOnOneMachineAndKeepsALaterAddress(t *testing.T) {
+func TestAFirstNodeAtAWildcardGrowsOnOneMachineAndKeepsALaterAddressOnSockets(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
 	c, free := firstAt(t, func(port string) string { return ":" + port })

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 
@@ -38,20 +39,22 @@ func TestFoundersWithoutAFirstSnapshotTakeCommands(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if name != "an error" {
-				longtest.Skip(t)
-			}
-			c, volumes := formatted[lazy](t, 3), [3]volume{}
-			for range 2 {
-				c.closeAll()
-				c.open(0, volumes[0].lazily(withoutFile))
-				c.open(1, volumes[1].lazily(withoutFile))
-				c.await(0, ready)
-			}
-			assert.Equal(t, "1", c.submit(0, ""))
-			c.awaitLog(0, "writes no snapshot before its first command")
-			c.open(2, volumes[2].lazily(withoutFile))
-			c.read(2, func(l lazy) { assert.Equal(t, 1, l.Count) })
+			synctest.Test(t, func(t *testing.T) {
+				if name != "an error" {
+					longtest.Skip(t)
+				}
+				c, volumes := formatted[lazy](t, 3), [3]volume{}
+				for range 2 {
+					c.closeAll()
+					c.open(0, volumes[0].lazily(withoutFile))
+					c.open(1, volumes[1].lazily(withoutFile))
+					c.await(0, ready)
+				}
+				assert.Equal(t, "1", c.submit(0, ""))
+				c.awaitLog(0, "writes no snapshot before its first command")
+				c.open(2, volumes[2].lazily(withoutFile))
+				c.read(2, func(l lazy) { assert.Equal(t, 1, l.Count) })
+			})
 		})
 	}
 }
@@ -59,10 +62,12 @@ func TestFoundersWithoutAFirstSnapshotTakeCommands(t *testing.T) {
 func TestFounderWithoutAFileTakesTheDatabaseOfTheOthers(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := formatted[lazy](t, 3)
-	for i, files := range []*volume{{}, existing(), existing()} {
-		c.open(i, files.lazily(func() error { return os.ErrNotExist }))
-	}
-	assert.Equal(t, "1001", c.submit(1, ""))
-	c.read(0, func(l lazy) { assert.Equal(t, 1001, l.Count) })
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[lazy](t, 3)
+		for i, files := range []*volume{{}, existing(), existing()} {
+			c.open(i, files.lazily(func() error { return os.ErrNotExist }))
+		}
+		assert.Equal(t, "1001", c.submit(1, ""))
+		c.read(0, func(l lazy) { assert.Equal(t, 1001, l.Count) })
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -31,36 +32,40 @@ func (c *cluster[M]) submitAndClose() {
 
 func TestInspectVerifiesTheSnapshotOfAMachineInMemory(t *testing.T) {
 	t.Parallel()
-	c := started(t, 1, newCounter)
-	c.submitAndClose()
-	directory := c.configs[0].Dir
-	report := inspected(t, directory)
-	assert.False(t, report.Refused())
-	assert.Equal(t, inspect.Library{FeatureLevel: 5, StateBytes: 12}, *report.Library)
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 1, newCounter)
+		c.submitAndClose()
+		directory := c.configs[0].Dir
+		report := inspected(t, directory)
+		assert.False(t, report.Refused())
+		assert.Equal(t, inspect.Library{FeatureLevel: 5, StateBytes: 12}, *report.Library)
 
-	for _, pattern := range []string{"*.state", "*.snapshot"} {
-		files, _ := filepath.Glob(filepath.Join(directory, "groups", "*", "*", pattern))
-		require.NotEmpty(t, files)
-		for _, file := range files {
-			require.NoError(t, os.Truncate(file, 3))
+		for _, pattern := range []string{"*.state", "*.snapshot"} {
+			files, _ := filepath.Glob(filepath.Join(directory, "groups", "*", "*", pattern))
+			require.NotEmpty(t, files)
+			for _, file := range files {
+				require.NoError(t, os.Truncate(file, 3))
+			}
+			refusal := inspected(t, directory).Groups[0].Refused
+			assert.Contains(t, refusal, pattern[1:])
+			assert.Contains(t, refusal, "Replace a lost disk")
 		}
-		refusal := inspected(t, directory).Groups[0].Refused
-		assert.Contains(t, refusal, pattern[1:])
-		assert.Contains(t, refusal, "Replace a lost disk")
-	}
+	})
 }
 
 func TestInspectReadsTheDirectoryOfAMachineOnDisk(t *testing.T) {
 	t.Parallel()
-	files := new(volume)
-	c := started(t, 1, files.open)
-	c.submitAndClose()
-	directory := c.configs[0].Dir
-	report := inspected(t, directory)
-	assert.False(t, report.Refused())
-	assert.Equal(t, inspect.Library{FeatureLevel: 5, Durable: true, Index: files.Index},
-		*report.Library)
+	synctest.Test(t, func(t *testing.T) {
+		files := new(volume)
+		c := started(t, 1, files.open)
+		c.submitAndClose()
+		directory := c.configs[0].Dir
+		report := inspected(t, directory)
+		assert.False(t, report.Refused())
+		assert.Equal(t, inspect.Library{FeatureLevel: 5, Durable: true, Index: files.Index},
+			*report.Library)
 
-	markDiverged(t, c.configs[0])
-	assert.Contains(t, inspected(t, directory).Groups[0].Refused, "set-aside/diverged")
+		markDiverged(t, c.configs[0])
+		assert.Contains(t, inspected(t, directory).Groups[0].Refused, "set-aside/diverged")
+	})
 }

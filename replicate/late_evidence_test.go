@@ -130,18 +130,26 @@ func TestAReaderHoldsAllVotersThatHaveGoneOn(t *testing.T) {
 // Both histories have a snapshot at the same op. Two digests would outvote node 2.
 func TestTheDigestsOfCopiesStopNoPeer(t *testing.T) {
 	t.Parallel()
-	runWired(t, 3, func(_ *testing.T, w *wired) {
+	runWired(t, 3, func(t *testing.T, w *wired) {
+		const op = 20
+		checkpointAtOp := func(nodes ...int) {
+			for w.nodes[0].Status().Committed < op {
+				w.submit(0, "")
+				pass(100 * time.Millisecond)
+			}
+			require.EqualValues(t, op, w.nodes[0].Status().Committed)
+			for _, i := range nodes {
+				require.NoError(t, w.nodes[i].Checkpoint(w.ctx))
+			}
+		}
 		putBack := w.snapshot(0, 1)
-		w.stop(0) // Both histories then begin with a new session.
-		w.start(0)
-		w.fillLog(0)
-		w.awaitCheckpoints(2)
+		w.submit(0, fillerPrefix+"any word") // The machine keeps those bytes.
+		checkpointAtOp(2)
 		pass(agesStored)
 		w.split(0, 1)
 		putBack()
 		w.start(0, 1)
-		w.fillLog(0)
-		w.awaitCheckpoints(0, 1)
+		checkpointAtOp(0, 1)
 		w.cut(nil)
 		w.requireHeld(0, 1)
 	})

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -44,52 +45,59 @@ func refusedJoin(c *cluster[*counter], via string) (err error) {
 func TestAMachineOfAnEarlierClusterDisturbsNoNode(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := started(t, 3, newCounter)
-	c.submit(0, "old")
-	c.join(1, newCounter, func(a string) error { return c.nodes[1].ReplaceMember(c.ctx, 0, a) })
-	for i := range 3 {
-		formatAgain(c, i)
-	}
-	c.open(1, newCounter)
-	c.awaitLog(1, "the peer is not of this node's cluster")
-	c.open(0, newCounter)
-	c.open(2, newCounter)
-	for i := range 3 {
-		c.submit(i, "new")
-		assert.Len(t, c.nodes[i].Members(), 3)
-	}
-	assert.Equal(t, 3, countAt(c, 0))
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 3, newCounter)
+		c.submit(0, "old")
+		c.join(1, newCounter, func(a string) error { return c.nodes[1].ReplaceMember(c.ctx, 0, a) })
+		for i := range 3 {
+			formatAgain(c, i)
+		}
+		c.open(1, newCounter)
+		c.awaitLog(1, "the peer is not of this node's cluster")
+		c.open(0, newCounter)
+		c.open(2, newCounter)
+		for i := range 3 {
+			c.submit(i, "new")
+			assert.Len(t, c.nodes[i].Members(), 3)
+		}
+		assert.Equal(t, 3, countAt(c, 0))
+	})
 }
 
 func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
 	t.Parallel()
-	c := formatted[*counter](t, 1)
-	c.configs[0].Key = []byte("key")
-	c.open(0, newCounter)
-	c.add(newCounter)
-	formatAgain(c, 0)
-	for range 2 {
-		_, err := replicate.Open(c.configs[0], newCounter)
-		require.ErrorContains(t, err, "expects a member at this node's address")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[*counter](t, 1)
+		c.configs[0].Key = []byte("key")
+		c.open(0, newCounter)
+		c.add(newCounter)
+		formatAgain(c, 0)
+		for range 2 {
+			_, err := replicate.Open(c.listening(0), newCounter)
+			require.ErrorContains(t, err, "expects a member at this node's address")
+		}
+	})
 }
 
 func TestJoinWaitsWhileTheMemberAtItsAddressRuns(t *testing.T) {
 	t.Parallel()
-	c := started(t, 3, newCounter)
-	c.awaitReady()
-	c.submit(2, "")
-	copied, peers := replicate.Config{Dir: t.TempDir(), Log: c.configs[0].Log}, c.configs[0].Peers
-	ctx, cancel := context.WithCancel(c.ctx)
-	go func() { c.awaitLog(0, "keeps its place"); cancel() }()
-	require.ErrorIs(t, replicate.Join(ctx, copied, peers[2], peers...), context.Canceled)
-	assert.NoFileExists(t, filepath.Join(copied.Dir, "superblock.a"))
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 3, newCounter)
+		c.awaitReady()
+		c.submit(2, "")
+		copied, peers := c.configs[0], c.configs[0].Peers
+		copied.Dir = t.TempDir()
+		ctx, cancel := context.WithCancel(c.ctx)
+		go func() { c.awaitLog(0, "keeps its place"); cancel() }()
+		require.ErrorIs(t, replicate.Join(ctx, copied, peers[2], peers...), context.Canceled)
+		assert.NoFileExists(t, filepath.Join(copied.Dir, "superblock.a"))
+	})
 }
 
 // A node was first tried out as a cluster of one, under the same name.
-func TestJoinRefusesTheDirectoryOfAnotherCluster(t *testing.T) {
+func TestJoinRefusesTheDirectoryOfAnotherClusterOnSockets(t *testing.T) {
 	t.Parallel()
-	actual, trial := started(t, 1, newCounter), started(t, 1, newCounter)
+	actual, trial := startedOnSockets(t, 1, newCounter), startedOnSockets(t, 1, newCounter)
 	for _, c := range []*cluster[*counter]{actual, trial} {
 		c.awaitLog(0, "the cluster has its identity")
 	}
@@ -103,9 +111,9 @@ func TestJoinRefusesTheDirectoryOfAnotherCluster(t *testing.T) {
 }
 
 // The sole node could be the founder of the larger cluster, formatted again after a lost disk.
-func TestASmallerClusterOfTheSameNameRefusesNobody(t *testing.T) {
+func TestASmallerClusterOfTheSameNameRefusesNobodyOnSockets(t *testing.T) {
 	t.Parallel()
-	sole, larger := started(t, 1, newCounter), started(t, 2, newCounter)
+	sole, larger := startedOnSockets(t, 1, newCounter), startedOnSockets(t, 2, newCounter)
 	for _, c := range []*cluster[*counter]{sole, larger} {
 		c.awaitLog(0, "the cluster has its identity")
 	}
@@ -119,28 +127,30 @@ func TestASmallerClusterOfTheSameNameRefusesNobody(t *testing.T) {
 
 func TestTheKeyChangesNodeByNode(t *testing.T) {
 	t.Parallel()
-	c := formatted[*counter](t, 2) // Neither node can serve without the other.
-	for i := range 2 {
-		c.configs[i].Key = []byte("old")
-		c.open(i, newCounter)
-	}
-	for _, keys := range [][2]string{{"old", "new"}, {"new", "old"}, {"new", ""}} {
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[*counter](t, 2) // Neither node can serve without the other.
 		for i := range 2 {
-			require.NoError(t, c.nodes[i].Close())
-			c.configs[i].Key, c.configs[i].AcceptedKey = []byte(keys[0]), []byte(keys[1])
+			c.configs[i].Key = []byte("old")
 			c.open(i, newCounter)
-			c.submit(i, "")
 		}
-	}
+		for _, keys := range [][2]string{{"old", "new"}, {"new", "old"}, {"new", ""}} {
+			for i := range 2 {
+				require.NoError(t, c.nodes[i].Close())
+				c.configs[i].Key, c.configs[i].AcceptedKey = []byte(keys[0]), []byte(keys[1])
+				c.open(i, newCounter)
+				c.submit(i, "")
+			}
+		}
+	})
 }
 
-func TestGetConfigForClientCannotDropTheVerificationOfPeers(t *testing.T) {
+func TestGetConfigForClientCannotDropTheVerificationOfPeersOnSockets(t *testing.T) {
 	t.Parallel()
 	files, err := meshtest.NewAuthority(t.TempDir(), "127.0.0.1")
 	require.NoError(t, err)
 	verifying, err := files.Config()
 	require.NoError(t, err)
-	c, careless := formatted[*counter](t, 2), verifying.Clone()
+	c, careless := formattedOnSockets[*counter](t, 2), verifying.Clone()
 	careless.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		return &tls.Config{Certificates: verifying.Certificates, MinVersion: tls.VersionTLS13}, nil
 	}
@@ -189,42 +199,47 @@ func TestAFounderThatHasJoinedNeedsAKeyBeyondLoopback(t *testing.T) {
 func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := started(t, 3, newCounter)
-	c.add(newCounter)
-	rejoin(c, 1, c.configs[1])
-	c.open(1, newCounter)
-	c.submit(1, "")
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 3, newCounter)
+		c.add(newCounter)
+		rejoin(c, 1, c.configs[1])
+		c.open(1, newCounter)
+		c.submit(1, "")
+	})
 }
 
 func TestTheFoundersMayMoveAfterANodeHasJoined(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := started(t, 3, newCounter)
-	joined := c.add(newCounter)
-	c.closeAll()
-	moved, err := ports.Free(3)
-	require.NoError(t, err)
-	for i := range 3 {
-		c.configs[i].Peers = moved
-		c.open(i, newCounter)
-	}
-	c.open(joined, newCounter)
-	c.submit(joined, "")
-	c.eventually(func() bool { return c.nodes[joined].Members()[2].Address == moved[2] })
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 3, newCounter)
+		joined := c.add(newCounter)
+		c.closeAll()
+		moved := []string{"a.invalid:1", "b.invalid:1", "c.invalid:1"}
+		for i := range 3 {
+			c.configs[i].Peers, c.at[i] = moved, moved[i]
+			c.open(i, newCounter)
+		}
+		c.open(joined, newCounter)
+		c.submit(joined, "")
+		c.eventually(func() bool { return c.nodes[joined].Members()[2].Address == moved[2] })
+	})
 }
 
 func TestNodesThatAreRestoredFromTwoBackupsRefuseEachOther(t *testing.T) {
 	t.Parallel()
-	old, c := started(t, 1, newCounter), formatted[*counter](t, 2)
-	for i := range c.configs {
-		old.submit(0, "")
-		file := filepath.Join(t.TempDir(), "backup")
-		require.NoError(t, old.nodes[0].Backup(old.ctx, file))
-		require.NoError(t, os.RemoveAll(c.configs[i].Dir))
-		c.configs[i].Cluster = "restored"
-		require.NoError(t, replicate.Restore(c.configs[i], file))
-		c.open(i, newCounter)
-	}
-	c.awaitLog(0, "the data of backup")
-	assert.False(t, c.nodes[0].Status().Ready)
+	synctest.Test(t, func(t *testing.T) {
+		old, c := started(t, 1, newCounter), formatted[*counter](t, 2)
+		for i := range c.configs {
+			old.submit(0, "")
+			file := filepath.Join(t.TempDir(), "backup")
+			require.NoError(t, old.nodes[0].Backup(old.ctx, file))
+			require.NoError(t, os.RemoveAll(c.configs[i].Dir))
+			c.configs[i].Cluster = "restored"
+			require.NoError(t, replicate.Restore(c.configs[i], file))
+			c.open(i, newCounter)
+		}
+		c.awaitLog(0, "the data of backup")
+		assert.False(t, c.nodes[0].Status().Ready)
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 
@@ -26,12 +27,14 @@ func (m uncompared) Snapshot(w io.Writer) error {
 // The first command would wait for such a snapshot, even with a Freezer.
 func TestAMachineWithANilDigestTakesNoSnapshotToCompareItsInitialState(t *testing.T) {
 	t.Parallel()
-	var beforeCommand atomic.Int32
-	c := started(t, 2, func() uncompared {
-		snapshots := new(atomic.Int32)
-		note := func(*counter, replicate.Command) { beforeCommand.Add(snapshots.Load()) }
-		return uncompared{&counter{before: note}, snapshots}
+	synctest.Test(t, func(t *testing.T) {
+		var beforeCommand atomic.Int32
+		c := started(t, 2, func() uncompared {
+			snapshots := new(atomic.Int32)
+			note := func(*counter, replicate.Command) { beforeCommand.Add(snapshots.Load()) }
+			return uncompared{&counter{before: note}, snapshots}
+		})
+		c.submit(0, "")
+		assert.Zero(t, beforeCommand.Load())
 	})
-	c.submit(0, "")
-	assert.Zero(t, beforeCommand.Load())
 }

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -21,9 +22,9 @@ import (
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
-func TestOpenRefusesABadConfigurationInOneLine(t *testing.T) {
+func TestOpenRefusesABadConfigurationInOneLineOnSockets(t *testing.T) {
 	t.Parallel()
-	c := formatted[*counter](t, 3)
+	c := formattedOnSockets[*counter](t, 3)
 	for want, change := range map[string]func(*replicate.Config){
 		"Config.Dir is empty":        func(c *replicate.Config) { c.Dir = "" },
 		"Config.Cluster is empty":    func(c *replicate.Config) { c.Cluster = "" },
@@ -45,7 +46,7 @@ func TestOpenRefusesABadConfigurationInOneLine(t *testing.T) {
 		assert.NotContains(t, err.Error(), "\n")
 	}
 	c.open(0, newCounter)
-	_, err := replicate.Open(c.configs[0], newCounter)
+	_, err := replicate.Open(c.listening(0), newCounter)
 	require.ErrorContains(t, err, "another process uses it")
 }
 
@@ -60,12 +61,12 @@ func TestFormatIsADeliberateStep(t *testing.T) {
 	require.ErrorIs(t, replicate.Format(config, replicate.NewCluster), replicate.ErrFormatted)
 }
 
-func TestOpenCanBeRepeatedAfterThePortWasTaken(t *testing.T) {
+func TestOpenCanBeRepeatedAfterThePortWasTakenOnSockets(t *testing.T) {
 	t.Parallel()
-	c := formatted[*counter](t, 1)
+	c := formattedOnSockets[*counter](t, 1)
 	other, err := net.Listen("tcp", c.configs[0].Peers[0])
 	require.NoError(t, err)
-	_, err = replicate.Open(c.configs[0], newCounter)
+	_, err = replicate.Open(c.listening(0), newCounter)
 	require.ErrorContains(t, err, "check Config.Peers[0]")
 	require.NoError(t, other.Close())
 	c.open(0, newCounter)
@@ -74,18 +75,20 @@ func TestOpenCanBeRepeatedAfterThePortWasTaken(t *testing.T) {
 
 func TestNewDirectoryTakesAtMost32MiB(t *testing.T) {
 	t.Parallel()
-	c := started(t, 1, newCounter)
-	c.submit(0, "")
-	require.NoError(t, c.nodes[0].Close())
-	var total int64
-	require.NoError(t, filepath.Walk(c.configs[0].Dir, func(_ string, f fs.FileInfo, err error) error {
-		if err == nil {
-			total += f.Size()
-		}
-		return err
-	}))
-	t.Logf("%.1f MiB", float64(total)/(1<<20))
-	assert.LessOrEqual(t, total, int64(32<<20))
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 1, newCounter)
+		c.submit(0, "")
+		require.NoError(t, c.nodes[0].Close())
+		var total int64
+		require.NoError(t, filepath.Walk(c.configs[0].Dir, func(_ string, f fs.FileInfo, err error) error {
+			if err == nil {
+				total += f.Size()
+			}
+			return err
+		}))
+		t.Logf("%.1f MiB", float64(total)/(1<<20))
+		assert.LessOrEqual(t, total, int64(32<<20))
+	})
 }
 
 // mutualTLS returns a configuration whose certificate is its own authority.
@@ -109,7 +112,7 @@ func mutualTLS(t *testing.T) *tls.Config {
 	}
 }
 
-func TestOnlyNodesWithTheClustersCredentialsJoin(t *testing.T) {
+func TestOnlyNodesWithTheClustersCredentialsJoinOnSockets(t *testing.T) {
 	t.Parallel()
 	ours, theirs := mutualTLS(t), mutualTLS(t)
 	for name, test := range map[string]struct {
@@ -125,7 +128,7 @@ func TestOnlyNodesWithTheClustersCredentialsJoin(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := formatted[*counter](t, 3)
+			c := formattedOnSockets[*counter](t, 3)
 			for i, with := range []replicate.Config{test.member, test.member, test.outsider} {
 				c.configs[i].TLS, c.configs[i].Key = with.TLS, with.Key
 				c.open(i, newCounter)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -32,14 +33,16 @@ func (c *cluster[M]) hold(i int) (release func()) {
 
 func TestLongReadAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 	t.Parallel()
-	c := started(t, 3, newCounter)
-	c.submit(0, "")
-	primary := c.await(0, ready).Primary
-	other := (primary + 1) % 3
-	c.read(other, func(*counter) {})
-	require.NoError(t, c.nodes[(primary+2)%3].Close()) // A stuck node then keeps its role.
-	defer c.hold(primary)()
-	assert.Equal(t, "2", c.submit(other, ""))
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 3, newCounter)
+		c.submit(0, "")
+		primary := c.await(0, ready).Primary
+		other := (primary + 1) % 3
+		c.read(other, func(*counter) {})
+		require.NoError(t, c.nodes[(primary+2)%3].Close()) // A stuck node then keeps its role.
+		defer c.hold(primary)()
+		assert.Equal(t, "2", c.submit(other, ""))
+	})
 }
 
 // exporter is a machine on disk that calls the test before each snapshot.
@@ -59,38 +62,40 @@ func (e exporter) Snapshot(w io.Writer) error {
 func TestLongSnapshotForAPeerAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := formatted[exporter](t, 3)
-	var failing, endless [3]atomic.Bool
-	var writing atomic.Bool
-	machineOf := func(i int) func() exporter {
-		files := new(volume)
-		before := func() error {
-			switch {
-			case failing[i].Load():
-				return errors.New("database is busy")
-			case endless[i].Load():
-				writing.Store(true)
-				<-c.ctx.Done()
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[exporter](t, 3)
+		var failing, endless [3]atomic.Bool
+		var writing atomic.Bool
+		machineOf := func(i int) func() exporter {
+			files := new(volume)
+			before := func() error {
+				switch {
+				case failing[i].Load():
+					return errors.New("database is busy")
+				case endless[i].Load():
+					writing.Store(true)
+					<-c.ctx.Done()
+				}
+				return nil
 			}
-			return nil
+			return func() exporter { return exporter{files.open(), before} }
 		}
-		return func() exporter { return exporter{files.open(), before} }
-	}
-	c.open(0, machineOf(0))
-	c.open(1, machineOf(1))
-	c.submit(0, "")
-	c.awaitCheckpoints(0, 1)
-	primary := c.await(0, ready).Primary
-	backup := 1 - primary
-	failing[backup].Store(true)
-	endless[primary].Store(true)
-	require.NoError(t, os.RemoveAll(c.configs[2].Dir))
-	require.NoError(t, replicate.Format(c.configs[2], replicate.LostDisk))
-	c.open(2, machineOf(2))
-	c.eventually(writing.Load)
-	assert.Equal(t, "2", c.submit(backup, ""))
-	assert.NotContains(t, c.log.String(), "far behind, so this node hands over",
-		"the primary has waited for the slower rule about a backlog")
+		c.open(0, machineOf(0))
+		c.open(1, machineOf(1))
+		c.submit(0, "")
+		c.awaitCheckpoints(0, 1)
+		primary := c.await(0, ready).Primary
+		backup := 1 - primary
+		failing[backup].Store(true)
+		endless[primary].Store(true)
+		require.NoError(t, os.RemoveAll(c.configs[2].Dir))
+		require.NoError(t, replicate.Format(c.configs[2], replicate.LostDisk))
+		c.open(2, machineOf(2))
+		c.eventually(writing.Load)
+		assert.Equal(t, "2", c.submit(backup, ""))
+		assert.NotContains(t, c.log.String(), "far behind, so this node hands over",
+			"the primary has waited for the slower rule about a backlog")
+	})
 }
 
 // transactional is a store whose frozen state is a read transaction.
@@ -138,33 +143,37 @@ func (s transactional) Sync() error {
 // The first command makes a checkpoint due.
 func TestSyncOverlapsWithAFrozenSnapshotOnlyIfTheMachineAllowsIt(t *testing.T) {
 	t.Parallel()
-	for _, isolated := range []bool{false, true} {
-		store := newTransactional(isolated)
-		c := started(t, 1, func() transactional { return store })
-		ended := make(chan error, 1)
-		go func() { ended <- c.nodes[0].BackupTo(c.ctx, io.Discard) }()
-		c.eventually(func() bool { return store.open.Load() > 0 })
-		for range 50 { // These take more than one tick.
+	synctest.Test(t, func(t *testing.T) {
+		for _, isolated := range []bool{false, true} {
+			store := newTransactional(isolated)
+			c := started(t, 1, func() transactional { return store })
+			ended := make(chan error, 1)
+			go func() { ended <- c.nodes[0].BackupTo(c.ctx, io.Discard) }()
+			c.eventually(func() bool { return store.open.Load() > 0 })
+			for range 50 { // These take more than one tick.
+				c.submit(0, "")
+			}
+			c.eventually(func() bool { return c.nodes[0].Status().Applied > 50 })
 			c.submit(0, "")
-		}
-		c.eventually(func() bool { return c.nodes[0].Status().Applied > 50 })
-		c.submit(0, "")
-		if isolated {
+			if isolated {
+				c.awaitMetric(0, "snapshots_total")
+			}
+			close(store.finish)
+			require.NoError(t, <-ended)
 			c.awaitMetric(0, "snapshots_total")
+			assert.Equal(t, isolated, store.overlaps.Load() > 0)
 		}
-		close(store.finish)
-		require.NoError(t, <-ended)
-		c.awaitMetric(0, "snapshots_total")
-		assert.Equal(t, isolated, store.overlaps.Load() > 0)
-	}
+	})
 }
 
 func TestCommandsGoOnDuringAnIsolatedRead(t *testing.T) {
 	t.Parallel()
-	c := started(t, 1, func() isolatedCounter { return isolatedCounter{&counter{}} })
-	defer c.hold(0)()
-	assert.Equal(t, "1", c.submit(0, ""))
-	c.read(0, func(m isolatedCounter) { assert.Equal(t, 1, m.Count) })
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 1, func() isolatedCounter { return isolatedCounter{&counter{}} })
+		defer c.hold(0)()
+		assert.Equal(t, "1", c.submit(0, ""))
+		c.read(0, func(m isolatedCounter) { assert.Equal(t, 1, m.Count) })
+	})
 }
 
 type isolatedCounter struct{ *counter }

@@ -144,7 +144,7 @@ func TestOnlyAClosedListenerStopsANode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				c, _ := onPipes(t, 1)
+				c := withListeners(t, 1)
 				listener := failingListener{c.configs[0].Listener, make(chan error)}
 				c.configs[0].Listener = listener
 				c.open(0, newCounter)

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -29,42 +30,46 @@ func validate(t *testing.T, paths []string) *tracemerge.Result {
 
 func TestTheSpecificationAllowsALostDiskOnlyIfItIsRecorded(t *testing.T) {
 	t.Parallel()
-	for _, recorded := range []bool{true, false} {
-		c := formatted[*counter](t, 3)
-		var paths []string
-		for i := range c.configs {
-			c.configs[i].TraceFile = c.configs[i].Dir + ".jsonl"
-			paths = append(paths, c.configs[i].TraceFile)
-			c.open(i, newCounter)
-		}
-		submitAtEach := func() {
-			for i := range slices.Backward(c.nodes) {
-				c.submit(i, "x")
+	synctest.Test(t, func(t *testing.T) {
+		for _, recorded := range []bool{true, false} {
+			c := formatted[*counter](t, 3)
+			var paths []string
+			for i := range c.configs {
+				c.configs[i].TraceFile = c.configs[i].Dir + ".jsonl"
+				paths = append(paths, c.configs[i].TraceFile)
+				c.open(i, newCounter)
 			}
-			c.awaitReady() // A node forwards commands before its own replica has booted.
-		}
-		submitAtEach()
-		require.NoError(t, c.nodes[2].Close())
-		if recorded {
-			require.NoError(t, tracefile.AppendFault(paths[2], traces.FaultDisk))
-		}
-		c.replaceDisk(2, newCounter)
-		submitAtEach()
-		c.closeAll()
+			submitAtEach := func() {
+				for i := range slices.Backward(c.nodes) {
+					c.submit(i, "x")
+				}
+				c.awaitReady() // A node forwards commands before its own replica has booted.
+			}
+			submitAtEach()
+			require.NoError(t, c.nodes[2].Close())
+			if recorded {
+				require.NoError(t, tracefile.AppendFault(paths[2], traces.FaultDisk))
+			}
+			c.replaceDisk(2, newCounter)
+			submitAtEach()
+			c.closeAll()
 
-		if result := validate(t, paths); recorded {
-			assert.Empty(t, result.Obstacles)
-			assert.Greater(t, result.Allowed, 50)
-		} else {
-			assert.Contains(t, result.Rejection(), paths[2])
+			if result := validate(t, paths); recorded {
+				assert.Empty(t, result.Obstacles)
+				assert.Greater(t, result.Allowed, 50)
+			} else {
+				assert.Contains(t, result.Rejection(), paths[2])
+			}
 		}
-	}
+	})
 }
 
 func TestATraceFileThatCannotBeWrittenIsNamed(t *testing.T) {
 	t.Parallel()
-	config := formatted[*counter](t, 1).configs[0]
-	config.TraceFile = filepath.Join(t.TempDir(), "missing", "trace.jsonl")
-	_, err := replicate.Open(config, newCounter)
-	require.ErrorContains(t, err, "check Config.TraceFile")
+	synctest.Test(t, func(t *testing.T) {
+		config := formatted[*counter](t, 1).configs[0]
+		config.TraceFile = filepath.Join(t.TempDir(), "missing", "trace.jsonl")
+		_, err := replicate.Open(config, newCounter)
+		require.ErrorContains(t, err, "check Config.TraceFile")
+	})
 }

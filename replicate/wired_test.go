@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -27,9 +28,9 @@ type wired struct {
 
 func addressOf(machine int) string { return fmt.Sprintf("node-%d.invalid:1", machine) }
 
-// formattedOnNetwork returns a cluster whose nodes are not open yet, and have a key. Each open gives
-// a node a new listener at its entry in cluster.at. Call it within synctest.Test.
-func formattedOnNetwork[M replicate.Machine](t *testing.T, size int) *cluster[M] {
+// formatted returns a cluster whose nodes are not open yet, and have a key. Each open gives a node a
+// new listener at its entry in cluster.at. Call it within synctest.Test.
+func formatted[M replicate.Machine](t testing.TB, size int) *cluster[M] {
 	t.Helper()
 	var peers []string
 	for i := range size {
@@ -37,7 +38,7 @@ func formattedOnNetwork[M replicate.Machine](t *testing.T, size int) *cluster[M]
 	}
 	t.Cleanup(func() { pass(time.Minute) }) // The pipes drain, after the nodes have closed.
 	c := formattedWith[M](t, peers)
-	c.pipes, c.at = new(network), slices.Clone(peers)
+	c.pipes = new(network)
 	t.Cleanup(func() { c.pipes.cut(nil) })
 	for i := range c.configs {
 		c.configs[i].Key, c.configs[i].Dial = []byte("the key of this test"), c.pipes.dialerOf(i)
@@ -50,7 +51,7 @@ func formattedOnNetwork[M replicate.Machine](t *testing.T, size int) *cluster[M]
 func runWired(t *testing.T, size int, test func(*testing.T, *wired)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := formattedOnNetwork[*counter](t, size)
+		c := formatted[*counter](t, size)
 		c.openAll(newCounter)
 		c.submit(0, "")
 		pass(time.Second) // A backup whose link is cut before the last op has come is briefly not ready.
@@ -63,11 +64,17 @@ func runWired(t *testing.T, size int, test func(*testing.T, *wired)) {
 // reserve adds a machine with an empty directory and no node, and returns its index.
 func (c *cluster[M]) reserve() int {
 	i := len(c.nodes)
-	c.nodes, c.at = append(c.nodes, nil), append(c.at, addressOf(i))
-	c.configs = append(c.configs, replicate.Config{
+	config := replicate.Config{
 		Dir: c.t.TempDir(), Cluster: c.configs[0].Cluster, Key: c.configs[0].Key,
-		Log: slog.New(slog.NewTextHandler(&c.log, nil)).With("node", i), Dial: c.pipes.dialerOf(i),
-	})
+		Log: slog.New(slog.NewTextHandler(&c.log, nil)).With("node", i),
+	}
+	address := addressOf(i)
+	if c.pipes == nil {
+		address = must(ports.Free(1))[0]
+	} else {
+		config.Dial = c.pipes.dialerOf(i)
+	}
+	c.nodes, c.at, c.configs = append(c.nodes, nil), append(c.at, address), append(c.configs, config)
 	return i
 }
 

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -78,50 +79,56 @@ func (c *cluster[M]) awaitLog(i int, text string) (line string) {
 
 func TestLogOfSwappedPeersNamesTheSetting(t *testing.T) {
 	t.Parallel()
-	c := formatted[*counter](t, 3)
-	c.configs[0].Peers = slices.Clone(c.configs[0].Peers)
-	slices.Reverse(c.configs[0].Peers[1:])
-	c.open(0, newCounter)
-	c.open(1, newCounter)
-	assert.Contains(t, c.awaitLog(0, "another replica is expected"), "Config.Peers")
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[*counter](t, 3)
+		c.configs[0].Peers = slices.Clone(c.configs[0].Peers)
+		slices.Reverse(c.configs[0].Peers[1:])
+		c.open(0, newCounter)
+		c.open(1, newCounter)
+		assert.Contains(t, c.awaitLog(0, "another replica is expected"), "Config.Peers")
+	})
 }
 
 func TestNodeOnADirectoryOfAnEarlierClusterSuspectsItself(t *testing.T) {
 	t.Parallel()
-	c := started(t, 3, newCounter)
-	meet := func() {
-		for i := range c.nodes {
-			c.eventually(func() bool { return c.nodes[i].Metrics()["nodes_reachable"] == 3 })
-			c.submit(i, "")
+	synctest.Test(t, func(t *testing.T) {
+		c := started(t, 3, newCounter)
+		meet := func() {
+			for i := range c.nodes {
+				c.eventually(func() bool { return c.nodes[i].Metrics()["nodes_reachable"] == 3 })
+				c.submit(i, "")
+			}
 		}
-	}
-	meet()
-	c.closeAll()
-	earlier := c.configs[0].Dir
-	for i := range c.configs {
-		c.configs[i].Dir += "-later"
-		require.NoError(t, replicate.Format(c.configs[i], replicate.NewCluster))
-		c.open(i, newCounter)
-	}
-	meet()
-	require.NoError(t, c.nodes[0].Close())
-	c.configs[0].Dir = earlier
-	c.open(0, newCounter)
-	line := c.awaitLog(0, "a data directory is refused")
-	assert.Contains(t, line, "the peer is not of this node's cluster")
-	assert.Contains(t, line, "left over from an earlier cluster")
+		meet()
+		c.closeAll()
+		earlier := c.configs[0].Dir
+		for i := range c.configs {
+			c.configs[i].Dir += "-later"
+			require.NoError(t, replicate.Format(c.configs[i], replicate.NewCluster))
+			c.open(i, newCounter)
+		}
+		meet()
+		require.NoError(t, c.nodes[0].Close())
+		c.configs[0].Dir = earlier
+		c.open(0, newCounter)
+		line := c.awaitLog(0, "a data directory is refused")
+		assert.Contains(t, line, "the peer is not of this node's cluster")
+		assert.Contains(t, line, "left over from an earlier cluster")
+	})
 }
 
 func TestLogOfAClusterOfLostDisksNamesTheOrigin(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)
-	c := formatted[*counter](t, 3)
-	for i, config := range c.configs {
-		require.NoError(t, os.RemoveAll(config.Dir))
-		require.NoError(t, replicate.Format(config, replicate.LostDisk))
-		c.open(i, newCounter)
-	}
-	line := c.awaitLog(0, "the group has no primary")
-	assert.Contains(t, line, "NewCluster")
-	assert.NotContains(t, line, "nodes that are down")
+	synctest.Test(t, func(t *testing.T) {
+		c := formatted[*counter](t, 3)
+		for i, config := range c.configs {
+			require.NoError(t, os.RemoveAll(config.Dir))
+			require.NoError(t, replicate.Format(config, replicate.LostDisk))
+			c.open(i, newCounter)
+		}
+		line := c.awaitLog(0, "the group has no primary")
+		assert.Contains(t, line, "NewCluster")
+		assert.NotContains(t, line, "nodes that are down")
+	})
 }

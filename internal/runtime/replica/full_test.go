@@ -127,7 +127,7 @@ func TestACheckpointThatFoundNoRoomIsTakenLater(t *testing.T) {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.options = func(o *replica.Options) { o.Log.FileBytes, o.Log.FilesMax = 32<<10, 64 }
 	c.config = func(config *replica.Config) { config.CheckpointOps = 8 }
-	session, hasWaited := c.start(), false
+	session := c.start()
 	for n := 1; n <= 100; n++ {
 		for _, p := range c.processes {
 			p.disk.Limit(0)
@@ -141,12 +141,9 @@ func TestACheckpointThatFoundNoRoomIsTakenLater(t *testing.T) {
 			c.ticks(1)
 		}
 		require.Zero(t, status, "request %d", n)
-		hasWaited = hasWaited || c.processes[0].storage.CheckpointLacksSpace()
 	}
 	c.ticks(100)
-	assert.True(t, hasWaited)
 	for _, p := range c.processes {
-		assert.False(t, p.storage.CheckpointLacksSpace())
 		assert.GreaterOrEqual(t, p.hosts[0].Checkpoint().Op, wire.Op(90))
 	}
 }
@@ -177,9 +174,11 @@ func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
 	}
 	require.Less(t, jobs, jobsMax, "the queues never pause")
 	require.Equal(t, updates, p.storage.Updates())
+	assert.True(t, p.storage.CheckpointLacksSpace())
 
 	p.disk.Limit(0)
 	c.ticks(50)
+	assert.False(t, p.storage.CheckpointLacksSpace())
 	assert.Greater(t, p.storage.Updates(), updates)
 }
 

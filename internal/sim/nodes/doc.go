@@ -102,7 +102,8 @@
 // calls that final damage a "ruin". The boots must then fail or report the damage (fault_final.go).
 // The simulator may instead corrupt all copies of an op, or all state records; then no view may
 // start without the committed ops (fault_final_cluster.go). Or it puts back declared copies of any
-// number of disks, which must heal or stay held (fault_final_copies.go).
+// number of disks, which must heal or stay held (fault_final_copies.go). If they heal, it may
+// then put back undeclared copies of a quorum, which must end held (fault_final_undeclared.go).
 //
 // A correct host never reaches the guards of the layers below it, so the simulator also acts as a
 // faulty caller. It repeats an old superblock update, and restores a metadata snapshot with a

@@ -39,3 +39,28 @@ func TestRollingUpgradeAndDowngrade(t *testing.T) {
 	load.stop()
 	c.holds(load.acknowledged())
 }
+
+// Node 0 has the last release. A copy of either release heals from the reports of the other.
+func TestACopyHealsWhileTheClusterHasTwoReleases(t *testing.T) {
+	next := drill(t)
+	old := clitest.BuildRelease(t, meshtest.LastRelease)
+	c := startCluster(t, old)
+	volumes := c.snapshotVolumes()
+	for _, i := range []int{1, 2} {
+		c.nodes[i].Stop()
+		c.start(i, next)
+		c.ready()
+	}
+	load := c.startLoad()
+	for i, program := range []string{old, next} {
+		load.advance(5)
+		c.nodes[i].Stop()
+		c.dirs[i] = dataOn(volumes, i)
+		c.must("declare-copy", c.dirs[i])
+		c.start(i, program)
+		c.awaitLog(i, "the old copy is repaired")
+		c.ready()
+	}
+	load.stop()
+	c.holds(load.acknowledged())
+}

@@ -22,7 +22,7 @@
 //     it holds the log of a current view (R16). Mutant broker_replaced_is_fresh breaks this.
 //   - A node holds its groups until it has heard its peers (ages.go). If its directory is an old
 //     copy, each replica distrusts its log, and takes its view from the other voters (R40;
-//     old_copy.go, recall.go).
+//     old_copy.go, recall.go, strangers.go).
 //   - A primary is awake while a backup that it can reach lags, and a backup is awake while it
 //     suspects its primary's node (R24).
 //   - A request is forwarded at most once.

@@ -52,8 +52,13 @@ func PrintStory[S any, A Action](
 }
 
 func formatPath[S any, A Action](b *bytes.Buffer, m Model[S, A], path []Step[S, A]) {
-	for i, step := range Describe(m, path) {
-		fmt.Fprintf(b, "%4d  %s\n", i+1, step.Label)
+	formatSteps(b, Describe(m, path), 1)
+}
+
+// formatSteps numbers some steps from first on.
+func formatSteps(b *bytes.Buffer, steps []Described, first int) {
+	for i, step := range steps {
+		fmt.Fprintf(b, "%4d  %s\n", first+i, step.Label)
 		indent(b, step.Changes)
 	}
 }

@@ -20,7 +20,8 @@ func PrintLiveness[S any, A Action](
 		b.WriteString("      and stays there: no fair step is left\n")
 	} else {
 		fmt.Fprintf(&b, "      and from state %d loops forever:\n", len(v.Path))
-		formatPath(&b, m, append([]Step[S, A]{end}, v.Cycle...))
+		round := Describe(m, append([]Step[S, A]{end}, v.Cycle...))
+		formatSteps(&b, round[1:], len(v.Path)+1)
 	}
 	_, err := w.Write(b.Bytes())
 	return err

@@ -128,11 +128,9 @@ func TestLivenessIsPrinted(t *testing.T) {
    2  Push(0)
         s = 1  (was 0)
       and from state 2 loops forever:
-   1  initial state
-        s = 1
-   2  Push(1)
+   3  Push(1)
         s = 0  (was 1)
-   3  Push(0)
+   4  Push(0)
         s = 1  (was 0)
 `, text.String())
 }

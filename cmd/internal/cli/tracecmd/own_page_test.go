@@ -35,3 +35,14 @@ func TestEachUndecidedVerdictHasItsReasonOnItsPage(t *testing.T) {
 		})
 	}
 }
+
+func TestABrokenPropertyComesWithItsFormulaAndValues(t *testing.T) {
+	t.Parallel()
+	needJava(t)
+	file := filepath.Join(t.TempDir(), "page.html")
+	text, _ := program.Exits(t, cli.StatusFailed,
+		"trace conform --module Epoch --cfg Action --spec testdata/logs/properties",
+		"testdata/logs/properties/wraps.jsonl", "--html", file)
+	assert.Regexp(t, `false in NeverGoes\w* \(\w+\.tla:\d+\): .*\n *epoch' = 0`, text)
+	assert.True(t, strings.Contains(clitest.Read(t, file), "false in NeverGoes"))
+}

@@ -108,9 +108,11 @@ func (s *State) checkReplica(replica int) (all []Violation) {
 
 // checkStart checks the invariant OneStart: a view starts at most once, and with one log.
 func (m *Messages) checkStart() []Violation {
-	if m.Starts > 1 || len(m.Logs) > 1 {
-		return violation("OneStart", "view %d has started %d times, with %d logs", m.View, m.Starts,
-			len(m.Logs))
+	switch {
+	case len(m.Logs) > 1:
+		return violation("OneStart", "view %d has started with %d logs", m.View, len(m.Logs))
+	case m.Starts > 1:
+		return violation("OneStart", "view %d has started %d times", m.View, m.Starts)
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/verify"
+	"github.com/viewstamp/viewstamp/internal/web"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -139,7 +140,8 @@ func (t *tool) export(e exports, found *check.Counterexample, told *explained) e
 		if err := form.write(form.file); err != nil {
 			return err
 		}
-		fmt.Fprintf(t.Stderr, "viewstamp: %s of %d states written to %s\n", what, found.States, form.file)
+		fmt.Fprintf(t.Stderr, "viewstamp: %s of %s written to %s\n", what,
+			web.Counted(found.States, "state"), form.file)
 	}
 	return nil
 }

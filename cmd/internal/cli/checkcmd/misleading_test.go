@@ -56,6 +56,12 @@ func TestAFurtherSearchEndsAtItsBoundOfStates(t *testing.T) {
 	})
 }
 
+func TestAMissedGoalWritesNoPage(t *testing.T) {
+	t.Parallel()
+	_, text := checkSpec(t, "instanced --reach n=7 --html", filepath.Join(t.TempDir(), "page.html"))
+	assert.Contains(t, text, "no goal was reached, so no file was written")
+}
+
 func TestTheDeadlockOfARandomSpecMayBeFalse(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{

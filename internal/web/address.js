@@ -11,6 +11,8 @@ const latest = new Map();
 let own;
 let timer = 0;
 
+export const ownEntry = () => own;
+
 /** Writes the latest address of the session, unless the user has gone to another entry. */
 export function writeAddress() {
   if (own !== undefined && history.state?.id === own)

@@ -457,6 +457,13 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 	"withholds": func(c claim, _, _ *frame) bool {
 		return !slices.ContainsFunc(c.sent(), func(m message) bool { return m.Kind == "prepare_ok" })
 	},
+	"cannotServe": func(c claim, _, is *frame) bool {
+		r := is.Replicas[c.Replica]
+		return is.Message != nil && slices.Equal(is.Message.Ops, c.Ops) && len(c.sent()) == 0 &&
+			every(c.Ops, func(op int) bool {
+				return op > r.Base && op <= len(c.now.log) && r.Log[op-r.Base-1].Body == "corrupt"
+			})
+	},
 	"lacks": func(c claim, _, _ *frame) bool { return !c.now.stores(c.Op) },
 	"LoseBody": func(c claim, _, _ *frame) bool {
 		return c.old.stores(c.Op) && !c.now.stores(c.Op)

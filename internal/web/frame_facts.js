@@ -269,6 +269,14 @@ function withholdingFacts(f, sent) {
   return [{ kind: "withholds", replica }, ...lacks];
 }
 
+/** A replica is asked only for bodies that it cannot read. @type {(f: Frame) => Fact[]} */
+function unservedFacts({ kind, message: m, replicas }) {
+  if (kind !== "receive" || !m?.ops || !replicas[m.to].up) return [];
+  const { base, log } = replicas[m.to];
+  const isCorrupt = (/** @type {number} */ op) => log[op - base - 1]?.body === "corrupt";
+  return m.ops.every(isCorrupt) ? [{ kind: "cannotServe", replica: m.to, ops: m.ops }] : [];
+}
+
 /** @type {(f: Frame, before: Frame) => Fact[]} */
 const sealFacts = (f, before) =>
   f.replicas.flatMap(({ sealed, view }, replica) =>
@@ -296,6 +304,7 @@ function factsAt(frames, at) {
     ...sealFacts(f, before),
     ...sendFacts(sent),
     ...withholdingFacts(f, sent),
+    ...unservedFacts(f),
     ...replyFacts(f, before),
     ...foldFacts(frames, at),
   ];

@@ -66,7 +66,7 @@ function fieldsOf(m) {
     ],
   };
   /** @type {[string, string][]} */
-  const probe = m.probe ? [["Number of the probe", m.probe]] : [];
+  const probe = m.probe ? [["Number of the probe", m.probe.replace(/^(.{4}).{2,}(.{4})$/, "$1…$2")]] : [];
   return [["View", m.view], ...(own[m.kind] ?? []), ...probe];
 }
 

@@ -1,6 +1,6 @@
 // Draws the replicas on a ring around the client, with the messages in flight on their links.
 import { svg } from "./dom.js";
-import { isCut, letter, nameOf, roleOf, subjectOf } from "./session.js";
+import { isCut, isDeaf, letter, nameOf, roleOf, subjectOf } from "./session.js";
 
 /** @typedef {import("./session.js").Frame} Frame */
 /** @typedef {import("./session.js").Message} Message */
@@ -121,13 +121,15 @@ function links(f) {
         cut = isCut(f, i, j);
       const ends = { x1: a.x, y1: a.y, x2: b.x, y2: b.y },
         verb = cut ? "mend" : "cut";
+      // A link to a deaf replica has a cross at that replica's end.
+      const losses = cut ? [0.5] : [...(isDeaf(f, i) ? [0.2] : []), ...(isDeaf(f, j) ? [0.8] : [])];
       return svg(
         "g",
-        { class: cut ? "wire cut" : "wire", "data-command": `${verb} r${i} r${j}` },
+        { class: losses.length > 0 ? "wire cut" : "wire", "data-command": `${verb} r${i} r${j}` },
         svg("title", {}, `Click to ${verb} this link`),
         svg("line", { ...ends, class: "target" }),
         svg("line", ends),
-        ...(cut ? [cross(along(a, b, 0.5))] : []),
+        ...losses.map((share) => cross(along(a, b, share))),
       );
     }),
   );
@@ -142,7 +144,7 @@ function node(f, r) {
     { class: `node ${role.replace(" ", "-")}`, transform: `translate(${x} ${y})` },
     svg("circle", { r: RADIUS }),
     svg("text", { class: "name", y: -9 }, `r${r}`),
-    svg("text", { y: 6 }, role),
+    svg("text", { y: 6 }, role === "backup" && isDeaf(f, r) ? "deaf" : role),
     svg("text", { y: 20 }, role === "down" || role === "stopped" ? "" : `view ${f.replicas[r].view}`),
   );
 }

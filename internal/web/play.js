@@ -3,6 +3,7 @@ import {
   beginEntry,
   leaveEntry,
   onTravel,
+  ownEntry,
   presentEntry,
   recordAddress,
   takeEntry,
@@ -18,6 +19,7 @@ import { textOf } from "./sentences.js";
 import {
   commandsOf,
   isCut,
+  isDeaf,
   isFolded,
   letter,
   nameOf,
@@ -66,6 +68,8 @@ let at = 0,
   lesson = "";
 /** The lesson that the user left by acting, and where. */
 let left = { lesson: "", at: 0 };
+/** That lesson, for each entry of the browser's history. @type {Map<number | undefined, typeof left>} */
+const leftOf = new Map();
 let playing = false,
   timer = 0;
 let pending = Promise.resolve(),
@@ -137,6 +141,7 @@ function replace(next, step, name = "", entry = undefined) {
   const old = frames.length > 0 ? hashOf() : "";
   [frames, lesson, left, script] = [next, name, { lesson: "", at: 0 }, undefined];
   at = Math.min(step, frames.length - 1);
+  left = (entry && leftOf.get(entry.id)) ?? left;
   if (entry) takeEntry(entry, hashOf());
   else if (old !== hashOf()) beginEntry(hashOf());
   setPlaying(false);
@@ -313,6 +318,7 @@ function replicaRow(f, r) {
         next && "next primary",
         s.logView !== s.view && `log view ${s.logView}`,
         s.paused && "paused",
+        isDeaf(f, r) && "deaf",
         STOPS[s.stop],
       ];
   /** @type {(label: string, command: string, title: string, disabled?: boolean) => HTMLElement} */
@@ -346,14 +352,12 @@ function replicaRow(f, r) {
       s.paused
         ? action("Resume", `release ${name}`, "Let it execute again")
         : action("Slow", `hold ${name}`, "Pause its state machine"),
-      mutantOf() === "nack_faulty" && !lesson
-        ? action(
-            "Corrupt",
-            `rot ${name} op=${s.base + s.log.length}`,
-            "Corrupt the body of its newest op",
-            !s.up || s.log.at(-1)?.body !== "stored",
-          )
-        : "",
+      action(
+        "Corrupt",
+        `rot ${name} op=${s.base + s.log.length}`,
+        "Corrupt the body of its newest op",
+        !s.up || s.log.at(-1)?.body !== "stored",
+      ),
     ),
     log,
   );
@@ -482,6 +486,7 @@ function show(step) {
     [sentence, ...more] = sentencesAt(frames, at);
   showLesson(f);
   recordAddress(hashOf());
+  leftOf.set(ownEntry(), left);
   byId("labels").textContent = drawNetwork(byId("network"), f, follows ? 600 / speed() : 0);
   control("request").disabled = halted();
   byId("retry").hidden = !f.requests.some((outcome) => outcome === "waiting" || outcome === "lost");
@@ -610,6 +615,7 @@ function choose(name) {
 }
 
 function share() {
+  setPlaying(false);
   writeAddress();
   const address = new URL(hashOf(), location.href).href;
   const field = /** @type {HTMLInputElement} */ (

@@ -223,6 +223,7 @@ const DEEDS = {
   sendsEach: (f) => `sends ${listed(f.replicas)} a ${f.message?.name} for each of ${opsText(f.ops)}`,
   silent: () => "sends no message",
   withholds: () => "sends no PrepareOK",
+  cannotServe: (f) => `sends no answer, because its copy of ${opsText(f.ops)} is corrupt`,
   lacks: (f) => `lacks the body of ${opOf(f)}`,
   replies: (f) => `replies to request ${f.request}`,
   repliesAgain: (f) => `replies to request ${f.request}, which was answered before`,

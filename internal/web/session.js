@@ -114,6 +114,10 @@ export const isCut = (f, a, b) =>
     f.drops?.some((d) => d.kind === "any" && d.from === from && d.to === to && d.op === 0),
   );
 
+/** Whether the network loses every message to a replica. @type {(f: Frame, r: number) => boolean} */
+export const isDeaf = (f, r) =>
+  !!f.drops?.some((d) => d.kind === "any" && d.from < 0 && d.to === r && d.op === 0);
+
 /** @type {(f: Frame, r: number) => string} */
 export function roleOf(f, r) {
   const { up, status, view } = f.replicas[r];

@@ -529,12 +529,42 @@ for (const [build, serve] of Object.entries({
       await select("#mutant", "");
     });
 
+    it("can corrupt a body without a defect, and says why a replica does not serve it", async () => {
+      await select("#lesson", "");
+      await press("Send request");
+      assert.ok(await page.getByRole("button", { name: "Corrupt r0" }).isEnabled());
+      assert.deepEqual(await misfits(360), []);
+      await follow("lesson=5b_corruption&at=28");
+      assert.match(await text("#sentence"), /sends no answer, because its copy of op 1 is corrupt/);
+    });
+
+    it("draws a deaf replica", async () => {
+      await follow("lesson=5c_deaf_replica&at=2");
+      assert.match(await text("#r2"), /deaf/);
+      assert.equal(await count(".wire.cut"), 2);
+      await requireDarkAndNarrow("deaf");
+    });
+
+    it("pauses for a link, and keeps the way back to the lesson", async () => {
+      await follow("lesson=2_view_change&at=3");
+      await press("Play");
+      await press("Share link");
+      assert.equal(await text("#play"), "Play");
+      await key("Escape");
+      await page.locator("#request").dispatchEvent("click");
+      await idle(page);
+      await travel(-1);
+      assert.ok(await page.locator("#return").isHidden());
+      await travel(1);
+      assert.ok(await page.locator("#return").isVisible());
+    });
+
     it("shows the number of a probe in its answer, and the ops that a repair asks for", async () => {
       const fields = [];
       for (const step of [16, 18]) {
         await follow(`lesson=5_recovery&at=${step}`);
         await page.locator("#delivered").dispatchEvent("click");
-        fields.push(/Number of the probe(\w+)/.exec(await text("#dialog dl"))[1]);
+        fields.push(/Number of the probe(\w{4}…\w{4})$/.exec(await text("#dialog dl"))[1]);
         await key("Escape");
       }
       assert.equal(fields[0], fields[1]);

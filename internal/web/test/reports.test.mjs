@@ -117,6 +117,7 @@ describe("the trace page", { skip }, () => {
   it("lists and finds the primary's own vote", async () => {
     await visit(["check", "--bug", "core_longest_log"], "#32");
     assert.match((await texts("#detail li")).join(), /own vote/);
+    assert.doesNotMatch((await texts(".label")).join(), /own vote/);
     await page.fill("#search", "own vote");
     assert.match(await text("#found"), /[1-9]/);
   });
@@ -152,6 +153,22 @@ describe("the trace page", { skip }, () => {
     assert.equal(shaded, 8);
     assert.deepEqual(await texts(".refused .step"), ["17"]);
     assert.deepEqual(await texts("#heads .starving"), ["✕ r0"]);
+  });
+
+  it("takes step 1 for the initial state", async () => {
+    await visit(["check", "--bug", "no_nonce"], "#1");
+    assert.match(await text("#absent"), /^Step 1 is the initial state/);
+    assert.match(await text("#detail h2"), /^2\. /);
+  });
+
+  it("finds a value with and without spaces", async () => {
+    await visit(["check", "examples/election", "--reach", "term[n1] = 2"]);
+    for (const query of ["term[n1] = 2", "term[n1]=2"]) {
+      await page.fill("#search", query);
+      await page.click("#next");
+      assert.equal(await text("#found"), "1 of 1", query);
+      assert.match(await text("#changes"), /term\[n1\] = 2/);
+    }
   });
 
   it("finds lost messages, names a step that it lacks, and fits a low window", async () => {

@@ -84,14 +84,7 @@ func (v *verdict) onMessage(m message) {
 	case codeInvariantViolated, codeActionProperty:
 		v.violated(m.text)
 	case codeInvariantInitial, codePropertyInitial:
-		headline, state, _ := strings.Cut(m.text, "\n")
-		v.violated(headline)
-		// Of a property Init /\ [][Next]_v, TLC names the Init, which is not the user's own.
-		isListed := slices.Contains(v.config.Names(tlccfg.Property), o.Property)
-		if m.code == codePropertyInitial && !isListed {
-			o.Property = v.anyProperty()
-		}
-		v.step("", state)
+		v.violatedInitially(m)
 	case codeTemporalViolated:
 		o.TemporalViolation = true
 	case codeDeadlock:
@@ -147,6 +140,18 @@ func (v *verdict) violated(headline string) {
 	if unnamed.MatchString(match[1]) {
 		v.outcome.Property = v.anyProperty()
 	}
+}
+
+// violatedInitially takes a violation in the first state. Of a property Init /\ [][Next]_v, TLC
+// names the Init, which the user would take for their own.
+func (v *verdict) violatedInitially(m message) {
+	headline, state, _ := strings.Cut(m.text, "\n")
+	v.violated(headline)
+	isListed := slices.Contains(v.config.Names(tlccfg.Property), v.outcome.Property)
+	if m.code == codePropertyInitial && !isListed {
+		v.outcome.Property = v.anyProperty()
+	}
+	v.step("", state)
 }
 
 // anyProperty names the user's properties, for a violation of which TLC does not give the name.

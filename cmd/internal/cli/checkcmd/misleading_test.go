@@ -42,8 +42,8 @@ func TestEachUndecidedVerdictHasItsReasonOnItsPage(t *testing.T) {
 			reason, err := json.Marshal(clitest.Checks(t, report)[0].Reason)
 			require.NoError(t, err)
 			page := clitest.Read(t, file)
-			assert.True(t, strings.Contains(page, `"undecided":`+string(reason)), "%s", reason)
-			assert.False(t, strings.Contains(page, ` does not hold"`))
+			assert.Contains(t, page, `"undecided":`+string(reason))
+			assert.NotContains(t, page, ` does not hold"`)
 		})
 	}
 }

@@ -3,7 +3,6 @@ package tracecmd_test
 import (
 	"encoding/json"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -30,8 +29,8 @@ func TestEachUndecidedVerdictHasItsReasonOnItsPage(t *testing.T) {
 			reason, err := json.Marshal(clitest.Checks(t, report)[0].Reason)
 			require.NoError(t, err)
 			page := clitest.Read(t, file)
-			assert.True(t, strings.Contains(page, `"undecided":`+string(reason)), "%s", reason)
-			assert.False(t, strings.Contains(page, "The spec does not allow this step"))
+			assert.Contains(t, page, `"undecided":`+string(reason))
+			assert.NotContains(t, page, "The spec does not allow this step")
 		})
 	}
 }
@@ -44,5 +43,5 @@ func TestABrokenPropertyComesWithItsFormulaAndValues(t *testing.T) {
 		"trace conform --module Epoch --cfg Action --spec testdata/logs/properties",
 		"testdata/logs/properties/wraps.jsonl", "--html", file)
 	assert.Regexp(t, `false in NeverGoes\w* \(\w+\.tla:\d+\): .*\n *epoch' = 0`, text)
-	assert.True(t, strings.Contains(clitest.Read(t, file), "false in NeverGoes"))
+	assert.Contains(t, clitest.Read(t, file), "false in NeverGoes")
 }

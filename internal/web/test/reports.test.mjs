@@ -371,7 +371,7 @@ describe("the trace page", { skip }, () => {
     await visit(["check", "--bug", "longest_log"]);
     assert.match(await text("#sentence"), /That entry .* log of r1 only\. r2 had it earlier/);
     assert.equal(new Set(await texts("#detail .strip .op:first-child")).size > 1, true);
-    assert.match((await texts(".event")).join(), /SendDoViewChangelog=\[1\./);
+    assert.match((await texts(".event")).join(), /Own votelog=\[1\./);
     await requireDarkAndNarrow("mutant");
   });
 

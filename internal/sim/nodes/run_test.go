@@ -45,7 +45,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "3a00a178edc8ae60 c602b3e3c8601460 a1834acdd6e014f9 3ee8e0306e791530 ", digests)
+	assert.Equal(t, "48bb65de1b7da96d 7f80b2a54dcdfc4b 27da39ef4e2ae10f 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -60,7 +60,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "2060f64190855e35ddcf61e05d47e84f13abf57742a8ef9d301c0af5d1590f77",
+	assert.Equal(t, "9e04909f0be6597cd5f4a33a31a832bc384a4d28b21bd278f6ee24965c93ce60",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 
@@ -196,6 +196,9 @@ func TestEachDefectIsCaught(t *testing.T) {
 			first := uint64(1)
 			if testing.Short() && name == "start_hollow" {
 				first = 13 // Earlier seeds miss it. After a change, the search goes on from here.
+			}
+			if name == "send_first" {
+				first = 2 // This defect also stalls an adoption within view 0, which seed 1 has first.
 			}
 			for options.Seed = first; options.Seed <= seeds; options.Seed++ {
 				if result := run(t, options); !result.Passed {

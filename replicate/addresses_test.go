@@ -241,6 +241,25 @@ func TestANodeThatHasMissedTheMovesOfBothPeersReturns(t *testing.T) {
 	})
 }
 
+// Two of four voters commit the moves. The other two are a replication quorum too, but neither of
+// them has heard of the moves.
+func TestHalfOfTheVotersReturnAfterTheOtherHalfHasMoved(t *testing.T) {
+	t.Parallel()
+	runWired(t, 4, func(t *testing.T, w *wired) {
+		w.stop(2, 3)
+		for _, i := range []int{1, 0} {
+			w.at[i] = addressOf(10 + i)
+			require.NoError(t, w.nodes[0].MoveMember(w.ctx, i, w.at[i]))
+		}
+		pass(time.Second)
+		w.stop(0, 1)
+		w.start(2, 3)
+		pass(time.Second)
+		w.start(0, 1)
+		assert.True(t, w.commits(2, 20*time.Second))
+	})
+}
+
 func TestANodeThatOnePeerCannotDialServesAfterARestart(t *testing.T) {
 	t.Parallel()
 	runWired(t, 3, func(t *testing.T, w *wired) {

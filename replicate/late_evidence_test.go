@@ -36,15 +36,21 @@ func (w *wired) snapshot(nodes ...int) (putBack func()) {
 	}
 }
 
+// raiseView lets the cluster reach a view that no restart of copies reaches.
+func (w *wired) raiseView() {
+	w.t.Helper()
+	for range 8 {
+		require.NoError(w.t, w.nodes[w.nodes[0].Status().Primary].HandOver(w.ctx))
+		pass(time.Second)
+	}
+}
+
 // fork lets the cluster raise its view and count to 2. It then cuts off the other nodes, and puts
 // back undeclared copies, which count from 1 to 3.
 func (w *wired) fork(copies ...int) {
 	w.t.Helper()
 	putBack := w.snapshot(copies...)
-	for range 8 {
-		require.NoError(w.t, w.nodes[w.nodes[0].Status().Primary].HandOver(w.ctx))
-		pass(time.Second)
-	}
+	w.raiseView()
 	w.submit(0, "lost")
 	pass(agesStored)
 	w.split(copies...)
@@ -195,6 +201,38 @@ func TestRecoverComparesTheTimesOfLogsThatDoNotOverlap(t *testing.T) {
 			require.ErrorContains(t, err, "two histories")
 		})
 	}
+}
+
+// The Job for Kubernetes declares each directory. Node 2 has the later view, and its log ends below
+// the snapshots of the others.
+func TestRecoverRefusesTwoHistoriesThatAreAllDeclaredAndDoNotOverlap(t *testing.T) {
+	t.Parallel()
+	runWired(t, 3, func(t *testing.T, w *wired) {
+		w.fork(0, 1)
+		w.closeAll()
+		w.declare(0, 1, 2)
+		_, err := w.recovered(0, 1, 2)
+		require.ErrorContains(t, err, "two histories")
+	})
+}
+
+// The copies have lost only views, so the log of node 2 is a prefix of theirs. A recovery would
+// prefer it for its later view.
+func TestRecoverRefusesALaterViewThatLacksCommittedOps(t *testing.T) {
+	t.Parallel()
+	runWired(t, 3, func(t *testing.T, w *wired) {
+		putBack := w.snapshot(0, 1)
+		w.raiseView()
+		pass(agesStored)
+		w.split(0, 1)
+		putBack()
+		w.start(0, 1)
+		w.submit(0, "new")
+		kill := w.snapshot(0, 1, 2)
+		kill()
+		_, err := w.recovered(0, 1, 2)
+		require.ErrorContains(t, err, "two histories")
+	})
 }
 
 func TestRecoverTakesDeclaredCopiesBesideANodeThatLags(t *testing.T) {

@@ -86,3 +86,16 @@ func TestStatusShowsReleasesLinksWithoutTLSAndAWaitingLevel(t *testing.T) {
 	assert.Contains(t, out, "warning: node 0: the traffic with node 2 is not encrypted")
 	assert.Contains(t, out, "warning: feature level 7 waits for node 2;")
 }
+
+// Nodes 0 and 1 were formatted as new, and have founded a cluster. Node 2 has the data.
+func TestStatusBlamesNeitherOfTwoClusters(t *testing.T) {
+	t.Parallel()
+	args := []string{"status", "--timeout", "1m"}
+	for node, identity := range []string{"b1", "b1", "da"} {
+		args = append(args, serving(t, fmt.Sprintf(
+			`{"replica": %d, "replicas": 3, "members": {"cluster_id": %q}}`, node, identity)))
+	}
+	_, out, _ := program.Do(t, args...)
+	assert.Contains(t, out, "voters: unknown\nnext step: the addresses are of two clusters")
+	assert.Contains(t, out, "blank nodes can outnumber them")
+}

@@ -12,6 +12,12 @@ import (
 
 // This file turns the nodes' answers into the members that verdict.go decides on.
 
+// twoClusters is the step for answers with different identities. It blames neither side, because
+// blank directories of a quorum found a cluster that serves.
+const twoClusters = "the addresses are of two clusters; if you meant one, find out which nodes " +
+	"have your data, because blank nodes can outnumber them and serve; stop the others, keep all " +
+	"directories, and give status only the addresses of the nodes with your data"
+
 // survey has the answers of the nodes that run.
 type survey []*node.Status
 
@@ -30,17 +36,15 @@ func judge(answers []answer) verdict {
 		return v
 	}
 	reference := all.reference()
-	own := slices.DeleteFunc(slices.Clone(all), func(s *node.Status) bool {
+	if slices.ContainsFunc(all, func(s *node.Status) bool {
 		return s.Cluster != reference.Cluster || identityOf(s) != "" &&
 			identityOf(s) != identityOf(reference)
-	})
-	v := decide(own.members(reference))
+	}) {
+		return verdict{Next: step{Action: doResolve, Text: twoClusters}}
+	}
+	v := decide(all.members(reference))
 	if v.Next.Text = v.Next.describe(); v.IfGone != nil {
 		v.IfGone.Text = v.IfGone.describe()
-	}
-	if len(own) < len(all) {
-		v.IfGone, v.Next = nil, step{Action: doResolve, Text: "the addresses are of two clusters; give " +
-			"only those of one, or stop the node that is left from another, and keep its directory"}
 	}
 	return v
 }

@@ -163,6 +163,7 @@ func TestACloneAtAFreshAddressStaysOutAndIsNotToldToMove(t *testing.T) {
 		pass(10 * time.Second)
 		assert.False(t, w.nodes[c].Status().Ready)
 		assert.Contains(t, w.nodes[c].Status().Blocked, "another process runs as node 2")
+		assert.Contains(t, w.nodes[c].Status().Blocked, "not at the listed address "+w.at[2])
 		assert.NotContains(t, w.logOf(c), "MoveMember")
 		w.split(0, 2)
 		pass(20 * time.Second)

@@ -1,6 +1,10 @@
 package members
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // Placement is what the answers of a node's peers show about its listed address.
 type Placement uint8
@@ -15,17 +19,17 @@ const (
 	PlaceTaken
 )
 
-// Advice tells an operator why the peers do not find a member, and what to do. It is empty for
-// [PlaceUnknown].
-func (p Placement) Advice(m *Member) string {
+// Advice tells an operator why the peers do not find a member, and what to do. address is the
+// one that the peers list. The advice is empty for [PlaceUnknown].
+func (p Placement) Advice(node wire.ReplicaID, address string) string {
 	switch p {
 	case PlaceEmpty:
 		return fmt.Sprintf("the peers do not find node %d at its listed address %s; if it has moved, "+
 			"stop any other process on a copy of its directory, and use 'viewstamp member address' at "+
-			"another member; otherwise check the firewall", m.Node, m.Mesh)
+			"another member; otherwise check the firewall", node, address)
 	case PlaceTaken:
 		return fmt.Sprintf("another process runs as node %d, so one of the two has a copy of the "+
-			"directory; stop the process that is not at the listed address %s", m.Node, m.Mesh)
+			"directory; stop the process that is not at the listed address %s", node, address)
 	case PlaceUnknown:
 	}
 	return ""

@@ -97,7 +97,7 @@ var _ replicate.Durable = onDisk{}
 func (c *cluster[M]) killedCopy(i int) replicate.Config {
 	c.t.Helper()
 	config := c.configs[i]
-	c.eventually(func() bool {   // A file may vanish during the copy.
+	c.eventually(func() bool { // A file may vanish during the copy.
 		config.Dir = c.t.TempDir()
 		return os.CopyFS(config.Dir, os.DirFS(c.configs[i].Dir)) == nil
 	})

@@ -81,6 +81,25 @@ func TestABoundWithinADefinitionIsExemptedAlone(t *testing.T) {
 	})
 }
 
+// An equation is a guard if an earlier conjunct has given its variable a value.
+func TestASecondEquationForAVariableCanBeAssumed(t *testing.T) {
+	t.Parallel()
+	runTrials(t, map[string]trial{"right": {
+		body: `VARIABLE x
+Max == 2
+Init == x = 0
+Bump == x' = x + 1
+Add == Bump /\ x' = (IF x < Max THEN x + 1 ELSE 0)
+Halve == x' = x \div 2 /\ UNCHANGED x
+Next == Add \/ Halve`,
+		start: func() spectest.Driver {
+			var s struct{ X int }
+			return driverOf(&s, map[string]any{"Add": func() { s.X++ }, "Halve": func() { s.X /= 2 }})
+		},
+		options: assuming("Max", "UNCHANGED x"), logs: "Add at M.tla:7: x' = (IF x < Max",
+	}})
+}
+
 const serials = `VARIABLES waiting, id
 MaxID == 3
 Init == waiting = 0 /\ id = 0
@@ -110,6 +129,25 @@ func TestAnAssumedBoundOfAnInternalActionEndsAWalk(t *testing.T) {
 		"wrong at the bound": serving(serials, 3, "the program has id = 4", true),
 		"beside the action":  serving(outside.Replace(serials), 0, "", true),
 	})
+}
+
+// N is no bound of the model here, and the code wrongly ignores it. The log must show the gap.
+func TestTheLogCountsTheInputsThatAnAssumedBoundWithholds(t *testing.T) {
+	t.Parallel()
+	runTrials(t, map[string]trial{"a capacity": {
+		body: `VARIABLES waiting, held
+N == 2
+Init == waiting = 0 /\ held = 0
+Ask == waiting < N /\ waiting' = waiting + 1 /\ UNCHANGED held
+Grant == waiting > 0 /\ held < N /\ waiting' = waiting - 1 /\ held' = held + 1
+Next == Ask \/ Grant`,
+		start: func() spectest.Driver {
+			var s struct{ Waiting, Held int }
+			return driverOf(&s, map[string]any{"Ask": func() { s.Held++ }})
+		},
+		options: spectest.Options{Internal: names("Grant"), Assume: names("N")},
+		logs:    "an assumed guard stops an internal action (1 found)",
+	}})
 }
 
 func TestASetThatLimitsAnArgumentIsListedAsUntested(t *testing.T) {

@@ -53,17 +53,20 @@ type guardFinder struct {
 	leaf string
 	// calls lists the actions that lead to the position.
 	calls []string
+	// primed lists the variables to which the conjuncts before the position may give a value.
+	primed []string
 }
 
 // find returns the guards of a formula and the leaves that it calls. A guard has no action as long
 // as it is unknown which leaves it accompanies.
 func (f guardFinder) find(x *sany.Node) (guards []ActionGuard, leaves []string) {
 	var parts []*sany.Node
+	isSequence := false
 	switch name, operands := f.tree.Operator(x).Name(), x.Operands(); {
 	case isWrapper(x):
 		parts = []*sany.Node{x.Find("body", "*")}
 	case isConjunction(name):
-		parts = operands
+		parts, isSequence = operands, true
 	case f.callee(x) != nil && f.isActionCall(x):
 		return f.findInCall(x)
 	case f.passed[f.tree.Operator(x)] != nil, f.isNoGuard(x): // findInCall reads what was passed.
@@ -81,6 +84,10 @@ func (f guardFinder) find(x *sany.Node) (guards []ActionGuard, leaves []string) 
 	for _, part := range parts {
 		inner, called := f.find(part)
 		guards, leaves = append(guards, inner...), append(leaves, called...)
+		if isSequence && part.IsAction() {
+			each := lists.Map(f.tree.Below(part), f.assignedBy)
+			f.primed = slices.Concat(append(each, f.primed)...)
+		}
 	}
 	leaves = lists.Unique(leaves)
 	return assigned(guards, leaves), leaves
@@ -106,11 +113,34 @@ func isWrapper(x *sany.Node) bool {
 	return slices.Contains([]string{"LetInNode", "LabelNode", "SubstInNode"}, x.Tag())
 }
 
-// isNoGuard reports whether a formula is an assignment, TRUE or FALSE.
+// isNoGuard reports whether a formula is TRUE, FALSE or an assignment. An equation for a variable
+// that already has a value is a guard.
 func (f guardFinder) isNoGuard(x *sany.Node) bool {
 	name := f.tree.Operator(x).Name()
-	return slices.Contains([]string{"UNCHANGED", "TRUE", "FALSE"}, name) ||
-		name == "=" && f.tree.Operator(x.Operands()[0]).Name() == "'"
+	if name == "UNCHANGED" || name == "=" && f.tree.Operator(x.Operands()[0]).Name() == "'" {
+		return !slices.ContainsFunc(f.assignedBy(x), func(variable string) bool {
+			return slices.Contains(f.primed, variable)
+		})
+	}
+	return name == "TRUE" || name == "FALSE"
+}
+
+// assignedBy returns the variables of a formula of the form v' = e, v' \in S or UNCHANGED v.
+func (f guardFinder) assignedBy(x *sany.Node) (variables []string) {
+	name, operands := f.tree.Operator(x).Name(), x.Operands()
+	if len(operands) == 0 {
+		return nil
+	}
+	isPrimed := (name == "=" || name == `\in`) && f.tree.Operator(operands[0]).Name() == "'"
+	if name != "UNCHANGED" && !isPrimed {
+		return nil
+	}
+	for _, n := range f.tree.Below(operands[0]) {
+		if operator := f.tree.Operator(n); operator.IsVariable() {
+			variables = append(variables, operator.Name())
+		}
+	}
+	return variables
 }
 
 func (f guardFinder) findInCall(call *sany.Node) (guards []ActionGuard, leaves []string) {

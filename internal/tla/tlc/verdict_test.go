@@ -81,7 +81,8 @@ func TestVerdicts(t *testing.T) {
 			figures: [3]int{3, 3, 3}, path: []string{"=0", "Step=1", "Step=2"},
 		},
 		"property_initial": {
-			exitStatus: 13, status: Violated, property: "Positive", path: []string{"=0"},
+			exitStatus: 13, config: "PROPERTY Positive", status: Violated, property: "Positive",
+			path: []string{"=0"},
 		},
 		"deadlock": {
 			exitStatus: 11, status: Violated, property: Deadlock,

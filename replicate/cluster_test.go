@@ -84,12 +84,12 @@ func (b *syncedBuffer) String() string {
 	return b.buffer.String()
 }
 
-// formattedOnSockets is [formatted] for a test that needs real sockets, or nodes without a key. Such
-// nodes have real timers, so the test runs apart from the simulators, in make test-processes.
+// formattedOnSockets is [formatted] for a test that needs real sockets, or nodes without a key.
+// Such nodes have real timers, so the test runs apart from the simulators, in make test-processes.
 func formattedOnSockets[M replicate.Machine](t *testing.T, size int) *cluster[M] {
 	t.Helper()
 	name, _, _ := strings.Cut(t.Name(), "/")
-	require.True(t, strings.HasSuffix(name, "OnSockets"), "the Makefile selects the test by that suffix")
+	require.True(t, strings.HasSuffix(name, "OnSockets"), "the Makefile selects it by that suffix")
 	peers, err := ports.Free(size)
 	require.NoError(t, err)
 	return formattedWith[M](t, peers)

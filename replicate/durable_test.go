@@ -173,7 +173,8 @@ func TestMachineThatStoresAWrongIndexStopsItsNode(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := formatted[storesOp](t, 1)
-		node, err := replicate.Open(c.listening(0), func() storesOp { return storesOp{new(volume).open()} })
+		newMachine := func() storesOp { return storesOp{new(volume).open()} }
+		node, err := replicate.Open(c.listening(0), newMachine)
 		require.NoError(t, err)
 		defer func() { _ = node.Close() }()
 		_, err = node.Submit(c.ctx, nil)

@@ -80,7 +80,8 @@ func TestNewDirectoryTakesAtMost32MiB(t *testing.T) {
 		c.submit(0, "")
 		require.NoError(t, c.nodes[0].Close())
 		var total int64
-		require.NoError(t, filepath.Walk(c.configs[0].Dir, func(_ string, f fs.FileInfo, err error) error {
+		dir := c.configs[0].Dir
+		require.NoError(t, filepath.Walk(dir, func(_ string, f fs.FileInfo, err error) error {
 			if err == nil {
 				total += f.Size()
 			}

@@ -28,8 +28,8 @@ type wired struct {
 
 func addressOf(machine int) string { return fmt.Sprintf("node-%d.invalid:1", machine) }
 
-// formatted returns a cluster whose nodes are not open yet, and have a key. Each open gives a node a
-// new listener at its entry in cluster.at. Call it within synctest.Test.
+// formatted returns a cluster whose nodes are not open yet, and have a key. Each open gives a node
+// a new listener at its entry in cluster.at. Call it within synctest.Test.
 func formatted[M replicate.Machine](t testing.TB, size int) *cluster[M] {
 	t.Helper()
 	var peers []string

@@ -20,7 +20,9 @@ const (
 )
 
 // IsStateless reports whether an event is a fault, a question for views or a report of a view.
-func (e *Event) IsStateless() bool { return e.Action == EventFault || !e.FitsVersion(VersionChoices) }
+func (e *Event) IsStateless() bool {
+	return e.Action == EventFault || !e.FitsVersion(VersionChoices)
+}
 
 // FitsVersion reports false for a question or a report, if the given version does not record them.
 // A trace of that version must omit the event.

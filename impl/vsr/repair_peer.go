@@ -12,8 +12,8 @@ type peerRotation struct {
 	view  wire.View
 	op    wire.Op // the first op of the last request, 0 if there was none
 	asked int     // how many requests in this view began with that op
-	// passed is the last op of a window that each peer was asked for, if a lost body lies above it.
-	// Otherwise it is 0.
+	// passed is the last op of the last window that each peer was asked for. The lost bodies above it
+	// are in turn.
 	passed wire.Op
 }
 

@@ -27,7 +27,8 @@ func TestRecordedCopiesOfVersion3AreJudgedWithInventedReports(t *testing.T) {
 		require.NoError(t, err)
 		header, err := tracemerge.Header(files)
 		require.NoError(t, err)
-		result, err := tracemerge.Merge(t.Context(), header, files, func(traces.Event) error { return nil })
+		discard := func(traces.Event) error { return nil }
+		result, err := tracemerge.Merge(t.Context(), header, files, discard)
 		require.NoError(t, err)
 		require.NoError(t, tracemerge.Close(files))
 		assert.Equal(t, passes, result.Obstacles == nil, "%s: %s", folder, result.Rejection())
@@ -68,7 +69,8 @@ func TestAnOldCopyNeedsTheRecordedReportsOfANackQuorum(t *testing.T) {
 	at := slices.IndexFunc(merged.Events, isReport)
 	require.Positive(t, at)
 
-	withoutOne := r.edited(func(e *traces.Event) bool { return e.Replica != merged.Events[at].Replica })
+	reporter := merged.Events[at].Replica
+	withoutOne := r.edited(func(e *traces.Event) bool { return e.Replica != reporter })
 	result, _ = withoutOne.merge(t)
 	assert.Contains(t, result.Rejection(), tooFewReports)
 

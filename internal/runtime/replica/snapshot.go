@@ -113,8 +113,8 @@ func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	return nil, nil
 }
 
-// CheckpointLacksSpace reports whether a snapshot or a superblock has found the disk full, and waits
-// for the next attempt. Any goroutine may call it.
+// CheckpointLacksSpace reports whether a snapshot or a superblock has found the disk full, and
+// waits for the next attempt. Any goroutine may call it.
 func (s *Storage) CheckpointLacksSpace() bool {
 	s.stateQueue.mu.Lock()
 	defer s.stateQueue.mu.Unlock()

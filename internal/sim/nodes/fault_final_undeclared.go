@@ -7,8 +7,8 @@ import (
 )
 
 // Some runs whose final restore has healed end with a second restore. The operator puts back the
-// copies of a quorum, and declares none. The other processes are cut off, so the copies go on. Their
-// evidence comes only when the links work again (R40).
+// copies of a quorum, and declares none. The other processes are cut off, so the copies go on.
+// Their evidence comes only when the links work again (R40).
 //
 // The processes then have two histories, which is beyond the fault model. The run checks only that
 // no process panics, and that each copy ends held.

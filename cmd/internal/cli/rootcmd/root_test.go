@@ -29,7 +29,8 @@ func TestTheExamplesInTheHelpParse(t *testing.T) {
 		for _, found := range examples {
 			target, rest, err := New(&cli.Env{}).Find(strings.Fields(found[1]))
 			require.NoError(t, err, found[0])
-			assert.False(t, target.HasSubCommands(), found[0])
+			// test runs by itself, although it has the subcommand scenarios.
+			assert.False(t, target.HasSubCommands() && target.Name() != "test", found[0])
 			assert.NoError(t, target.ParseFlags(rest), found[0])
 		}
 		for _, below := range command.Commands() {

@@ -43,7 +43,8 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 		table = stdout
 		return status == cli.StatusPassed && !strings.Contains(stdout, "feature level 7 waits")
 	})
-	assert.Regexp(t, `^NODE .* RELEASE\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB +after .*\n$`,
+	assert.Regexp(t, `^NODE .* RELEASE\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB +after .*\n`+
+		`\nvoters: 1 intact\nnext step: nothing\n$`,
 		table)
 
 	server.Stop()

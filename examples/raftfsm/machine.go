@@ -74,7 +74,10 @@ var snapshots atomic.Uint64
 
 // newID returns a name of Raft's form TERM-INDEX-MILLISECONDS. The adapter does not know the index
 // of a state that was restored, so the number of the sink takes its place.
-func newID() string { return fmt.Sprintf("1-%d-%d", snapshots.Add(1), time.Now().UnixMilli()) }
+func newID() string {
+	now := time.Now() //nolint:forbidigo // Raft's IDs have the time of the wall clock.
+	return fmt.Sprintf("1-%d-%d", snapshots.Add(1), now.UnixMilli())
+}
 
 func (s *sink) ID() string { return s.id }
 

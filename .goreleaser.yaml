@@ -1,4 +1,4 @@
-# Release archives. docs/how-to/install.md has the commands.
+# Release archives. docs/install.md has the commands.
 version: 2
 project_name: viewstamp
 

@@ -19,7 +19,7 @@ var targets = map[string]string{
 
 // labPlace marks the commands that the lab's scenario "kubernetes" runs in a pod. The lab reads
 // only labPage.
-const labPlace, labPage = "lab", "docs/how-to/operate.md"
+const labPlace, labPage = "lab", "docs/broker/deploy.md"
 
 // dataLanguages are the languages of blocks that hold no commands.
 var dataLanguages = []string{
@@ -115,7 +115,7 @@ func TestEveryCommandOfTheGuidesIsRun(t *testing.T) {
 		if path != labPage {
 			assert.Empty(t, blocksIn(labPlace, text), "the lab does not read %s", path)
 		}
-		if !isNoGuide.MatchString(path) {
+		if isGuide(path) {
 			assert.NoError(t, escapeError(text, run), path)
 		}
 	}
@@ -159,5 +159,21 @@ func TestACommandThatWouldNotBeRunIsReported(t *testing.T) {
 	assert.NoError(t, escapeError("Run `viewstamp check --cfg NAME`.", run))
 }
 
-// isNoGuide matches the pages that may name a command without running it.
-var isNoGuide = regexp.MustCompile(`^docs/(reference/|explain/|contributing/(checks|decisions))`)
+// references are the pages that may name a command without running it.
+var references = strings.Fields(`
+	glossary older-releases performance
+	specs/check specs/counterexamples specs/proof-modules
+	conformance/logs conformance/node-protocol conformance/replay conformance/scenarios
+	histories/formats
+	vsr/commit-walk vsr/handlers vsr/handlers-optional vsr/membership vsr/paper vsr/protocol
+	vsr/recovery vsr/sessions-and-reads vsr/sources vsr/verification vsr/view-change
+	library/limits
+	broker/guarantees broker/iggy broker/limits
+	reference/cli reference/compatibility reference/config reference/json
+	internals/benchmarks internals/boot internals/checks internals/decisions
+	internals/failure-detector internals/fault-model internals/formats internals/proofs
+	internals/rules internals/storage internals/terms`)
+
+func isGuide(path string) bool {
+	return !slices.Contains(references, strings.TrimSuffix(strings.TrimPrefix(path, "docs/"), ".md"))
+}

@@ -53,7 +53,7 @@ func TestEachPackageIsOnTheMap(t *testing.T) {
 
 func TestThePageOfGoPackagesListsEachImportableOne(t *testing.T) {
 	t.Parallel()
-	page := read(t, "reference/go-packages.md")
+	page := read(t, "reference/compatibility.md")
 	for folder, file := range packages(t) {
 		top, _, _ := strings.Cut(folder, "/")
 		isOurs := top != "." && top != "bench" && top != "examples" // Those have modules of their own.

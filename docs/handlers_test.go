@@ -15,7 +15,11 @@ import (
 	coremodel "github.com/viewstamp/viewstamp/model/core"
 )
 
-const handlersPage = "reference/handlers.md"
+// handlers returns both pages of handlers as one text.
+func handlers(t *testing.T) string {
+	t.Helper()
+	return read(t, "vsr/handlers.md") + read(t, "vsr/handlers-optional.md")
+}
 
 var (
 	// entryMap is the last line of an entry.
@@ -43,11 +47,12 @@ func quotedNames(text string) []string {
 
 func TestEachMessageHasAnEntryOnThePageOfHandlers(t *testing.T) {
 	t.Parallel()
-	page := read(t, handlersPage)
+	page := handlers(t)
 	for _, command := range wire.Commands() {
 		name := messageName(command.String())
 		row := fmt.Sprintf("| [%s](#%s) | %d |", name, strings.ToLower(name), command)
-		listed := strings.Contains(page, row) // assert.Contains would print the whole page.
+		// assert.Contains would print the whole page.
+		listed := strings.Contains(strings.ReplaceAll(page, "](handlers-optional.md#", "](#"), row)
 		assert.True(t, listed, "the table of messages lacks %s", row)
 
 		_, entry, _ := strings.Cut(page, "# "+name+"\n\n")
@@ -60,7 +65,7 @@ func TestEachMessageHasAnEntryOnThePageOfHandlers(t *testing.T) {
 func TestEachActionOfCoreHasAnEntryOnThePageOfHandlers(t *testing.T) {
 	t.Parallel()
 	named := map[string]bool{}
-	for _, entry := range entryMap.FindAllStringSubmatch(read(t, handlersPage), -1) {
+	for _, entry := range entryMap.FindAllStringSubmatch(handlers(t), -1) {
 		if !strings.HasPrefix(entry[1], "none, because ") {
 			for _, action := range quotedNames(entry[1]) {
 				named[action] = true
@@ -82,7 +87,7 @@ func TestEachTimerHasARowOnThePageOfHandlers(t *testing.T) {
 	actions := lists.Map(coremodel.Kinds(), coremodel.Kind.String)
 
 	listed := map[string]bool{}
-	for _, row := range timerRow.FindAllStringSubmatch(read(t, handlersPage), -1) {
+	for _, row := range timerRow.FindAllStringSubmatch(handlers(t), -1) {
 		listed[row[1]] = true
 		assert.Subset(t, actions, quotedNames(row[2]))
 		assertDeclares(t, core, quotedNames(row[3]))
@@ -96,11 +101,11 @@ func TestEachTimerHasARowOnThePageOfHandlers(t *testing.T) {
 
 func TestTheFunctionsOnThePageOfHandlersExist(t *testing.T) {
 	t.Parallel()
-	for _, entry := range entryMap.FindAllStringSubmatch(read(t, handlersPage), -1) {
+	for _, entry := range entryMap.FindAllStringSubmatch(handlers(t), -1) {
 		for place := range strings.SplitSeq(entry[2], "; ") {
 			link := linkTarget.FindStringSubmatch(place)
 			require.NotNil(t, link, "%s names no file", place)
-			assertDeclares(t, read(t, filepath.Join("reference", link[1])), quotedNames(place))
+			assertDeclares(t, read(t, filepath.Join("vsr", link[1])), quotedNames(place))
 		}
 	}
 }
@@ -110,6 +115,6 @@ func assertDeclares(t *testing.T, source string, methods []string) {
 	assert.NotEmpty(t, methods)
 	for _, method := range methods {
 		declared := regexp.MustCompile(`(?m)^func \([^)]+\) ` + method + `\(`).MatchString(source)
-		assert.True(t, declared, "%s names the method %s, which is not there", handlersPage, method)
+		assert.True(t, declared, "a page of handlers names the method %s, which is not there", method)
 	}
 }

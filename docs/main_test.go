@@ -79,7 +79,7 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 	t.Parallel()
 	all := pages(t)
 	for path := range all {
-		if strings.HasPrefix(path, "docs/contributing/") {
+		if strings.HasPrefix(path, "docs/internals/") {
 			listed := strings.Contains(read(t, "../CONTRIBUTING.md"), "]("+path+")")
 			assert.True(t, listed, "CONTRIBUTING.md has no link to %s", path)
 		} else if name, is := strings.CutPrefix(path, "docs/"); is && name != "README.md" {

@@ -38,7 +38,7 @@ func TestEachMistakeOnTheProtocolPagesIsDrawn(t *testing.T) {
 	mutant := regexp.MustCompile(`--bug (\w+)`)
 	failure := regexp.MustCompile(`"step":[1-9]\d*,"title":"\w+ does not hold"`)
 	for _, page := range []string{"commit-walk.md", "view-change.md", "recovery.md"} {
-		text := read(t, "explain/"+page)
+		text := read(t, "vsr/"+page)
 		_, mistakes, found := strings.Cut(text, "\n## Mistakes\n")
 		require.True(t, found, "%s has no section Mistakes", page)
 		for _, section := range strings.Split(mistakes, "\n### ")[1:] {

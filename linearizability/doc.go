@@ -23,7 +23,7 @@
 //
 // To check a file against a model of your own, see [CustomModel].
 //
-// docs/reference/histories.md defines the file formats, the operations of each model, and the
+// docs/histories/formats.md defines the file formats, the operations of each model, and the
 // meaning of times, keys and pending operations. [Operation] has the rules for clients and ids. A
 // file in this package's format ends with a line that counts its operations. A file without that
 // line is refused, because the missing part may explain a read. Flags such as --model, and the exit
@@ -168,7 +168,7 @@
 // The explanation names that first operation, and what the object held while it ran. "For example"
 // there means that other values may have been possible too. The checker then widens the interval of
 // one operation, as little as possible, until the history up to the failing operation passes. That
-// change is the [Conflict], and docs/reference/histories.md says how the checker chooses it. The
+// change is the [Conflict], and docs/histories/formats.md says how the checker chooses it. The
 // direct methods of set, queue, partition, kafka, unique-ids and counter give reasons of their own
 // instead. The witness has each operation that the explanation names.
 //

@@ -15,8 +15,8 @@
 // has written. [Import] starts a cluster from an existing database.
 //
 // Package replicatetest tests your machine and client code under simulated faults.
-// docs/tutorial/replicate.md shows both packages, and examples/kv is a complete service.
-// docs/how-to/run-the-library.md describes operation and limits.
+// docs/library/tutorial.md shows both packages, and examples/kv is a complete service.
+// docs/library/operate.md describes operation and limits.
 //
 // # Metrics
 //

@@ -48,7 +48,7 @@ func TestDivergedNodeStopsAndTheOthersGoOn(t *testing.T) {
 	})
 }
 
-// The steps are those of docs/how-to/run-the-library.md.
+// The steps are those of docs/library/operate.md.
 func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 	t.Parallel()
 	longtest.Skip(t)

@@ -23,7 +23,7 @@ var libraryWords = strings.NewReplacer(
 	"'viewstamp rebuild'", "Recover",
 	"(format --replace)", "(Join)",
 	"format them without --replace", "call Format with NewCluster",
-	"'viewstamp give-up --help'", "'After a lost quorum' in docs/how-to/run-the-library.md",
+	"'viewstamp give-up --help'", "'After a lost quorum' in docs/library/operate.md",
 	"the firewall of its mesh port", "its address in this node's Config.Peers, and its firewall",
 	"its mesh address under ", "its address in ",
 	"its mesh address", "its address in Config.Peers",

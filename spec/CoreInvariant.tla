@@ -1,6 +1,6 @@
 ----------------------------- MODULE CoreInvariant -----------------------------
 (* The inductive invariant of Core, and the history that it reads. CoreProof has the     *)
-(* scope, the lemmas and the hints for the solver. docs/explain/safety-proof.md gives    *)
+(* scope, the lemmas and the hints for the solver. docs/vsr/verification.md gives        *)
 (* the argument in words.                                                                *)
 (*                                                                                       *)
 (* Its centre is Protected. Suppose that replicas 0 and 1 of three have acknowledged op  *)

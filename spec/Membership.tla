@@ -1,7 +1,7 @@
 ------------------------------ MODULE Membership ------------------------------
 \* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* How a group changes its voters (R30).                                                *)
-(* docs/explain/membership.md explains the design.                                      *)
+(* docs/vsr/membership.md explains the design.                                          *)
 (*                                                                                      *)
 (* The quorums of two lists of voters need not meet, so the lists must never work at    *)
 (* the same time. An epoch is a range of views with one list. A change is an op that    *)

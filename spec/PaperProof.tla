@@ -1,7 +1,7 @@
 ------------------------------ MODULE PaperProof ------------------------------
 (* An inductive invariant of Paper. It shows that all five invariants of Paper   *)
 (* hold for any number of replicas, requests, views and crashes, with or without *)
-(* a disk. `viewstamp prove Paper` checks it. docs/reference/proof-modules.md    *)
+(* a disk. `viewstamp prove Paper` checks it. docs/specs/proof-modules.md        *)
 (* describes the parts of a proof module.                                        *)
 EXTENDS Paper, SetFacts, Integers
 

@@ -1,8 +1,8 @@
 ------------------------------- MODULE VSRProof -------------------------------
 (* An inductive invariant of VSR. It shows that Agreement, CommitAgree and       *)
 (* AckedDurable hold for any number of replicas, views, requests and restarts.   *)
-(* `viewstamp prove VSR` checks it, and docs/explain/safety-proof.md explains    *)
-(* the argument. docs/reference/proof-modules.md describes the parts of a proof. *)
+(* `viewstamp prove VSR` checks it, and docs/internals/proofs.md explains        *)
+(* the argument. docs/specs/proof-modules.md describes the parts of a proof.     *)
 EXTENDS VSR, SetFacts, Integers
 
 \* The server has one commit walk, durable headers and the early prepare. The proof does not

@@ -22,6 +22,6 @@
 // takes no struct with a field N, then each n that the action allows is right.
 //
 // [Options.Internal] lets one call be several steps, and [Options.Bubble] is for code with timers
-// or goroutines. docs/reference/spectest.md has the rules, the limits, and the Go type for each
+// or goroutines. docs/conformance/replay.md has the rules, the limits, and the Go type for each
 // kind of TLA+ value.
 package spectest

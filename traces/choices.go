@@ -51,7 +51,7 @@ const (
 // Choices records the decisions of a replica that an event's other fields do not determine, so that
 // a validator need not guess them. Events have it from [VersionChoices] on. The package comment
 // lists which events have which fields. Prepares (log entries) are named by their checksums. A boot
-// is a Create or Restart event, and a vote is a DoViewChange message. docs/reference/glossary.md
+// is a Create or Restart event, and a vote is a DoViewChange message. docs/glossary.md
 // defines the other terms.
 type Choices struct {
 	// Base is the op just before the first entry of the replica's log, after the event.

@@ -6,8 +6,8 @@
 // A trace is a [Header] followed by [Event] values, each with one of the [Actions] and a
 // [ReplicaState]. Use [ReadFile] and [WriteFile] for a whole trace, or [Open], [Create], [Reader]
 // and [Writer] to stream one. [Diff] compares states, and [Describe] and [Show] print them. A
-// stutter is an event that is not an action of the specification. docs/reference/glossary.md
-// defines the protocol's terms, and docs/reference/rules.md the rules such as R23. The package does
+// stutter is an event that is not an action of the specification. docs/glossary.md
+// defines the protocol's terms, and docs/internals/rules.md the rules such as R23. The package does
 // not check behaviour, and imports no other public package of this project.
 //
 // # Format

@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// The built-in scenarios must fit replicas with the optional parts of docs/reference/handlers.md.
+// The built-in scenarios must fit replicas with the parts of docs/vsr/handlers-optional.md.
 // With the pre-vote, a primary does not help to end its own view. So each election includes two
 // backups or a replica from a later view, or follows the move leave. A restarted replica may send
 // nothing before a tick, so ticks follow each restart.

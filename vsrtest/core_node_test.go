@@ -250,7 +250,7 @@ func (n *coreNode) send(e vsr.Envelope) {
 	}
 }
 
-// kindOf returns the name in the paper, as docs/reference/handlers.md gives it.
+// kindOf returns the name in the paper, as docs/vsr/handlers.md gives it.
 func kindOf(m wire.Message) string {
 	switch m := m.(type) { //nolint:gochecksumtype // The others keep their names.
 	case *wire.StartView:

@@ -18,7 +18,7 @@
 // logs (which may lack acknowledged ops) follow spec/Core.tla. A failing run is shrunk to a short
 // [Schedule], which [Replay] plays again.
 //
-// docs/reference/node-protocol.md defines the inputs, the outputs and the rules.
+// docs/conformance/node-protocol.md defines the inputs, the outputs and the rules.
 //
 // A [Scenario] is a run of your own, such as the steps of a bug report:
 //

@@ -26,8 +26,8 @@ const (
 	transferCost, transferPointsMin = 4000, 3
 )
 
-// documentedKinds are the kinds of message in docs/reference/scenarios.md. A scenario may name them
-// even if an implementation sends none.
+// documentedKinds are the kinds of message in docs/conformance/scenarios.md. A scenario may name
+// them even if an implementation sends none.
 var documentedKinds = []string{
 	"Prepare", "PrepareOK", "Commit", "StartViewChange", "DoViewChange", "StartView", "GetState",
 	"NewState", "Recovery", "RecoveryResponse", "PreVote", "RequestCheckpoint", "CheckpointChunk",

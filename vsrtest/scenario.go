@@ -18,7 +18,7 @@ import (
 )
 
 // Scenario is a run that aims at one bug, written as moves that any implementation can follow.
-// docs/reference/scenarios.md defines the language. Get one from [ReadScenarios], [ParseScenario]
+// docs/conformance/scenarios.md defines the language. Get one from [ReadScenarios], [ParseScenario]
 // or [BuiltInScenarios], and play it with [Options.Scenarios].
 type Scenario struct {
 	// Name stands for the scenario in reports.

@@ -61,7 +61,7 @@ func unscheduled(makefile, text string) (targets []string) {
 func TestTheGateRunsEachCheckOrTheManualSaysWhenTo(t *testing.T) {
 	t.Parallel()
 	makefile := readCheckout(t, "Makefile")
-	text := readCheckout(t, ".ci/run") + readCheckout(t, "docs/contributing/checks.md")
+	text := readCheckout(t, ".ci/run") + readCheckout(t, "docs/internals/checks.md")
 	assert.Empty(t, unscheduled(makefile, text), "add these targets to checks.md")
 	assert.Contains(t, unscheduled(makefile, strings.ReplaceAll(text, "make fuzz", "")), "fuzz",
 		"the negative control")

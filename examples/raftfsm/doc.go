@@ -4,7 +4,7 @@
 // The node takes the place of Raft's log store and snapshot store. As Raft does, it restores the
 // last snapshot at each start, applies the later commands again, and calls Persist while commands
 // go on. If Snapshot or Persist fails, the node keeps its log and tries again.
-// docs/tutorial/replicate.md says what replaces each call of *raft.Raft.
+// docs/library/from-raft.md says what replaces each call of *raft.Raft.
 //
 // # Limits
 //

@@ -1,4 +1,4 @@
-# Runs one viewstamp command in eight shards. docs/how-to/many-machines.md shows how to merge them.
+# Runs one viewstamp command in eight shards. docs/shards.md shows how to merge them.
 apiVersion: batch/v1
 kind: Job
 metadata:

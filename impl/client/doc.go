@@ -1,7 +1,7 @@
 // Package client is the Go client library for a viewstamp cluster.
 //
 // [Client] has a method for each request. It finds nodes and primaries, waits and retries.
-// [Producer], [Consumer] and [GroupConsumer] build on it, and docs/tutorial/workers.md shows them
+// [Producer], [Consumer] and [GroupConsumer] build on it, and docs/broker/workers.md shows them
 // in use. The package can also record a client's calls and results as a history for the
 // linearizability checker.
 //

@@ -68,7 +68,7 @@
 // committed ops whose headers the replica has yet to fetch.
 //
 // [Config].Suffix sizes the suffix of the log that view-change messages carry. No op above a hole
-// is executed (R11; hole.go). docs/explain/commit-walk.md explains suffixes and holes under Repair.
+// is executed (R11; hole.go). docs/vsr/commit-walk.md explains suffixes and holes under Repair.
 //
 // # State transfer
 //

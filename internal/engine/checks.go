@@ -27,7 +27,7 @@ const divergedMarker = datadir.SetAside + "/diverged"
 // WhenToErase is the warning that follows any advice to replace a directory. If two nodes of three
 // give that advice, following it at both would destroy the quorum.
 const WhenToErase = "replace a directory only while enough other nodes are ready to elect a " +
-	"primary; otherwise see 'After a lost quorum' in docs/how-to/run-the-library.md"
+	"primary; otherwise see 'After a lost quorum' in docs/library/operate.md"
 
 const replaceDisk = "move the directory aside, and call Join with an empty directory; " +
 	advice.KeepDirectory + "; " + WhenToErase

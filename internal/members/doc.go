@@ -9,7 +9,7 @@
 // itself. A member that is not a voter of a group's epoch is a learner in that group. A reader is a
 // member that stays a learner in all groups, because it never proposes its own promotion.
 //
-// The package does no I/O. docs/explain/membership.md explains the design.
+// The package does no I/O. docs/vsr/membership.md explains the design.
 //
 // # Views and epochs
 //

@@ -20,10 +20,10 @@ var ruleName = regexp.MustCompile(`\bR\d+\b`)
 // R20 is about frames, which no module has.
 const ruleWithoutOne = "R20"
 
-// ruleTable returns, by rule, the mutants that docs/reference/rules.md lists for it.
+// ruleTable returns, by rule, the mutants that docs/internals/rules.md lists for it.
 func ruleTable(t *testing.T) map[string]string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/reference/rules.md")
+	text, err := os.ReadFile("../../docs/internals/rules.md")
 	require.NoError(t, err)
 	rows := map[string]string{}
 	for i, row := range ruleSection.FindAllStringSubmatch(string(text), -1) {

@@ -7,7 +7,7 @@
 //
 // The format has no types, so values stay decoded JSON, with numbers as json.Number. [Read] checks
 // every name against the specification's [Vocabulary], and [Streams] finds the sequences of events
-// whose order is known. docs/reference/own-specs.md describes the format.
+// whose order is known. docs/conformance/logs.md describes the format.
 //
 // # Packages
 //

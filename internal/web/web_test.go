@@ -76,7 +76,7 @@ func TestALinkWithoutATargetIsAnError(t *testing.T) {
 	_, err := web.References(fstest.MapFS{"spec/actions.md": {
 		Data: []byte("| step | VRR |\n| a step | 4.1 | R99 | `A` | `A` | - | `A` | - |\n"),
 	}})
-	assert.ErrorContains(t, err, "A links to R99, which is not in docs/reference/rules.md")
+	assert.ErrorContains(t, err, "A links to R99, which is not in docs/internals/rules.md")
 }
 
 func TestEveryRefusalHasWords(t *testing.T) {

@@ -42,7 +42,7 @@ type transition struct {
 }
 
 // disjuncts lists all named alternatives. The action's function in this package has the rule that
-// each one exercises, and docs/reference/glossary.md defines the terms in their names.
+// each one exercises, and docs/glossary.md defines the terms in their names.
 var disjuncts = slices.Concat(normalDisjuncts, mergeDisjuncts, viewDisjuncts, faultDisjuncts)
 
 var normalDisjuncts = []disjunct{

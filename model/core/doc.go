@@ -1,6 +1,6 @@
 // Package core is the Go model of spec/Core.tla, with its states, actions and invariants. That
 // specification describes the production implementation of Viewstamped Replication (impl/vsr) with
-// all its features at once. docs/reference/glossary.md defines the protocol's terms.
+// all its features at once. docs/glossary.md defines the protocol's terms.
 //
 // A [Step] names an action and every choice that the action leaves open. [State.Apply] checks the
 // action's guard and then changes the state in place, so a step has exactly one outcome. Two

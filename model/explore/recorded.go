@@ -189,7 +189,7 @@ func (e entry) differing(state itfObject) []string {
 
 // fits reports whether a recorded value agrees with the model's. Besides ITF it accepts plain JSON:
 // an array for a set or for a function on 0..n-1, and an object for some fields of a record or some
-// entries of a function. docs/reference/own-specs.md lists the forms.
+// entries of a function. docs/conformance/logs.md lists the forms.
 func (e entry) fits(recorded, value any) bool {
 	if recorded == nil || itfText(recorded) == itfText(value) {
 		return true

@@ -2,7 +2,7 @@ package vsr
 
 // This file has the commit walk, the loop that executes committed ops in order. It models the
 // spec's module CommitWalk. See Viewstamped Replication Revisited (VRR) 4.1, steps 5 and 7, and the
-// rules R5, R6 and R7 of docs/reference/rules.md. The pipeline is the primary's queue of the ops
+// rules R5, R6 and R7 of docs/internals/rules.md. The pipeline is the primary's queue of the ops
 // that it has prepared. commitMin is a replica's last executed op, and commitMax is the last op
 // that it knows to be committed. A guard returns the reason why its action is not enabled, if there
 // is one.

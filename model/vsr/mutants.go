@@ -11,7 +11,7 @@ import (
 
 // Mutant is one deliberate defect, a member of the spec's BugNames. Without mutants every property
 // holds, and each single mutant violates some property. The R numbers name the rules of
-// docs/reference/rules.md that a mutant breaks. An op is hollow if a replica has its header but not
+// docs/internals/rules.md that a mutant breaks. An op is hollow if a replica has its header but not
 // its body. The commit walk is the loop that executes committed ops, and the pipeline is a
 // primary's queue of prepared ops. In a merge, a new primary chooses its log from the votes
 // (DoViewChange messages). "Breaks" names the violated properties.

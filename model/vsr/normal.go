@@ -7,7 +7,7 @@ import (
 )
 
 // This file has normal operation, the spec's module Normal. See Viewstamped Replication Revisited
-// (VRR), section 4.1, and the rules R1, R3, R8 and R23 of docs/reference/rules.md. Each action
+// (VRR), section 4.1, and the rules R1, R3, R8 and R23 of docs/internals/rules.md. Each action
 // checks its guard, and yields a modified copy of the state. A replica's log is s.headers, and
 // s.bodies has the entries whose requests it stores. A primary's pipeline is its queue of prepared
 // ops. A branch on c.bug is a deliberate defect (a mutant).

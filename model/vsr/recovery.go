@@ -7,7 +7,7 @@ import (
 )
 
 // This file has the restart of a replica and its return to a view, the spec's module Recovery. See
-// the rules R1, R2, R4 and R11 of docs/reference/rules.md. Section 4.3 of Viewstamped Replication
+// the rules R1, R2, R4 and R11 of docs/internals/rules.md. Section 4.3 of Viewstamped Replication
 // Revisited recovers a replica without a disk. Here a replica restarts from its own log, and sends
 // a probe that asks the primary for the view's log.
 

@@ -3,7 +3,7 @@ package vsr
 import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // This file has repair, by which a replica fetches the body of a log entry whose header it has. It
-// models the spec's module Repair. See the rules R6, R9, R10 and R13 of docs/reference/rules.md.
+// models the spec's module Repair. See the rules R6, R9, R10 and R13 of docs/internals/rules.md.
 
 // wanted is the spec's Wanted: the entry whose body r needs at op. A backup takes it from its log.
 // A new primary that has not started its view takes it from the log that it has chosen from the

@@ -6,7 +6,7 @@ import (
 )
 
 // This file has the view change, the spec's module ViewChange. See Viewstamped Replication
-// Revisited (VRR), section 4.2, and the rules R1, R2, R7, R12 and R13 of docs/reference/rules.md. A
+// Revisited (VRR), section 4.2, and the rules R1, R2, R7, R12 and R13 of docs/internals/rules.md. A
 // vote is a DoViewChange message, and the primary-elect is the primary of a view that has not
 // started yet. The primary-elect merges the votes into the view's log, the merged log. A log may
 // have entries whose bodies (the requests) the replica lacks. A probe is a recovering replica's

@@ -11,7 +11,7 @@
 //	}
 //
 // [Run] executes the code of package replicate on a simulated clock, network and disks. A seed
-// determines the whole run, so go test -run repeats a failure. docs/tutorial/replicate.md builds
+// determines the whole run, so go test -run repeats a failure. docs/library/tutorial.md builds
 // and tests a lock service.
 //
 // # Faults

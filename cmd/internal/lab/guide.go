@@ -10,7 +10,7 @@ import (
 )
 
 // operateGuide has the commands that the scenarios kubernetes and tls-move run.
-const operateGuide = "docs/how-to/operate.md"
+const operateGuide = "docs/broker/deploy.md"
 
 // labFence begins the blocks that only the lab runs.
 const labFence = "console in=lab"

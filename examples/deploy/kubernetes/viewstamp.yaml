@@ -1,5 +1,5 @@
 # A cluster of the broker. It needs the Secret "viewstamp", and is founded once by hand. The
-# section "Kubernetes" of docs/how-to/operate.md has the steps.
+# page docs/broker/deploy.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:

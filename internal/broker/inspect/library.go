@@ -31,7 +31,7 @@ type Library struct {
 	Index uint64 `json:"index"`
 }
 
-const libraryRemedy = "see 'Replace a lost disk' in docs/how-to/run-the-library.md"
+const libraryRemedy = "see 'Replace a lost disk' in docs/library/operate.md"
 
 // findLibrary returns a [Library] if the directory belongs to package replicate, and nil if it
 // belongs to the broker. The library's cluster names have a prefix, but the superblock has only a

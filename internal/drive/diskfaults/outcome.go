@@ -37,7 +37,7 @@ const (
 // older copy of the whole directory is consistent in itself.
 const OlderDirectory Outcome = "unnoticed: the whole directory is an older copy"
 
-// Limit returns the anchor of the outcome's entry in docs/reference/limits.md, or "" if it is no
+// Limit returns the anchor of the outcome's entry in docs/broker/limits.md, or "" if it is no
 // limit.
 func (o Outcome) Limit() string {
 	switch o {

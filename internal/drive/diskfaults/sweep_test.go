@@ -67,7 +67,7 @@ func TestEachSingleFaultIsNoticedAndRepaired(t *testing.T) {
 
 func TestEachLimitOfTheSweepIsInTheManual(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/reference/limits.md")
+	page, err := os.ReadFile("../../../docs/broker/limits.md")
 	require.NoError(t, err)
 	var anchors []string
 	for _, heading := range regexp.MustCompile(`(?m)^### (.*)$`).FindAllSubmatch(page, -1) {

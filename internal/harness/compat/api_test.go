@@ -81,7 +81,7 @@ func breaks(released, now source) []string {
 	return findings
 }
 
-// documented are the packages of docs/reference/go-packages.md.
+// documented are the packages of docs/reference/compatibility.md.
 var documented = strings.Fields(`./replicate ./replicate/replicatetest ./impl/client ./impl/protocol
 	./impl/batch ./linearizability ./linearizability/history ./model/explore ./model/explore/command
 	./vsrtest ./traces/conform ./traces ./impl/vsr ./impl/wire`)

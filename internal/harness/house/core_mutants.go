@@ -10,7 +10,7 @@ import (
 )
 
 // A mutant of Core has parts in several files, and a part that is left out does not fail any
-// search. These rules name each missing part. docs/contributing/change-the-protocol.md has the
+// search. These rules name each missing part. docs/internals/change-the-protocol.md has the
 // steps.
 
 const (

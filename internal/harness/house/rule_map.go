@@ -16,7 +16,7 @@ import (
 // A function can be renamed or moved while the link to its old file still resolves. So each name
 // before a link must be defined in the file that the link leads to.
 
-const rulesPath = "docs/reference/rules.md"
+const rulesPath = "docs/internals/rules.md"
 
 // mapEntries are the entries that every rule must have.
 var mapEntries = []string{"Spec", "Property", "Model", "Code", "Test", "Mutants"}

@@ -14,7 +14,7 @@
 //
 // # Mutants
 //
-// The numbers are those of the rules in docs/explain/membership.md. BugNames in the module explains
+// The numbers are those of the rules in docs/vsr/membership.md. BugNames in the module explains
 // each mutant.
 //
 //   - Rule 1: learner_acknowledges, learner_votes, learner_confirms, sleep_before_learner,

@@ -101,7 +101,7 @@ func (p *pool) silenceAWorker() {
 // dies before it has read anything. The jobs must get done while the loop goes on.
 //
 // Some periods of the loop break that bound; see "A worker can hold up its partitions" in
-// docs/reference/limits.md. With jobs in flight, Go's scheduler changes which period a seed draws.
+// docs/broker/limits.md. With jobs in flight, Go's scheduler changes which period a seed draws.
 // Such a run therefore ends the loop at the bound, and requires only that no job is skipped.
 func (p *pool) crashInALoop() {
 	life, pause := p.upTo(300*time.Millisecond), 700*time.Millisecond+p.upTo(3*time.Second)

@@ -110,7 +110,7 @@ func (s *simulation) injectStranger() {
 	stranger.meet(own)
 	if before.Version > 0 && !before.Founded() && !theirs.Founded() {
 		// An old cluster has changed its members before it had an identity. A stranger without one
-		// can take that list, as docs/reference/limits.md says.
+		// can take that list, as docs/broker/limits.md says.
 		theirs = stranger.store.Current()
 	}
 	if p.Members.Current() != before || p.Members.Removed() != wasRemoved ||

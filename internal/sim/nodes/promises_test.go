@@ -62,8 +62,8 @@ func TestThePromisesCoverTheGuaranteesRulesAndInvariants(t *testing.T) {
 		Histories Host Idle Levels LogSpace Markers MemberList MemberRequests Penalty Placement Planes
 		Reads Retention Rollback Roster Sessions`)
 	want := slices.Concat(
-		captures(`(?m)^## (R\d+):`, readText(t, treeRoot+"/docs/reference/rules.md")),
-		captures(`(?m)^## (.+)`, readText(t, treeRoot+"/docs/reference/guarantees.md")))
+		captures(`(?m)^## (R\d+):`, readText(t, treeRoot+"/docs/internals/rules.md")),
+		captures(`(?m)^## (.+)`, readText(t, treeRoot+"/docs/broker/guarantees.md")))
 	manifest, err := spec.Read()
 	require.NoError(t, err)
 	isOfModules := func(c spec.Cfg) bool { return slices.Contains(modules, c.Module) }

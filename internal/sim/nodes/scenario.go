@@ -16,7 +16,7 @@ const scenarioHead = "nodes"
 var wherePattern = regexp.MustCompile(`^((p\d+|[a-z_]+ [pc]\d+>[pc]\d+)( @\d+)?)?$`)
 
 // Scenario returns the text of the scenario that repeats this run, for [ParseScenario]. The result
-// must come from [Shrink] or from a scenario. docs/contributing/debug-a-seed.md describes the
+// must come from [Shrink] or from a scenario. docs/internals/debug-a-seed.md describes the
 // format.
 func (r *Result) Scenario() string {
 	var b strings.Builder

@@ -12,7 +12,7 @@
 // A voter outside the quorum counts as faulty, and so does a member whose disk has lost something
 // that it has not repaired yet. If the other voters are still a quorum, the state has no excuse.
 // Otherwise it may have one of the excuses in excuse.go, each of which is an entry of
-// docs/reference/limits.md.
+// docs/broker/limits.md.
 //
 // TestNoStateIsDead in internal/sim gives rescues to a sample of the states of random runs.
 // [Search] gives them to all states of a [Scope].

@@ -9,7 +9,7 @@ import (
 )
 
 // Excuse is why a quorum may wait. It is the heading of an entry under "A group stops" in
-// docs/reference/limits.md.
+// docs/broker/limits.md.
 type Excuse string
 
 // The excuses.

@@ -90,7 +90,7 @@ func Retired(list *members.List) *members.List {
 }
 
 // Suffices reports whether some nodes have a view-change quorum of the voters of each epoch. That
-// is the promise of docs/reference/guarantees.md.
+// is the promise of docs/broker/guarantees.md.
 func Suffices(nodes members.Nodes, epochs []members.Epoch) bool {
 	return !slices.ContainsFunc(epochs, func(e members.Epoch) bool {
 		return (nodes & e.Voters).Count() < vsr.QuorumsOf(e.Voters.Count()).ViewChange

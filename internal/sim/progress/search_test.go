@@ -82,7 +82,7 @@ func TestOnlyASecondFaultyVoterGivesAnExcuse(t *testing.T) {
 
 func TestEachExcuseIsInTheManual(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/reference/limits.md")
+	page, err := os.ReadFile("../../../docs/broker/limits.md")
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "\n## A group stops\n")
 	section, _, _ = strings.Cut(section, "\n## ")

@@ -204,7 +204,7 @@ func (r *Result) reportOpen(c *runner.Check) {
 	}
 	if first.isSomeDue() {
 		advice += `; if the due action is that of the process with the least value, add the lemma ` +
-			`"some element is least" from docs/reference/proof-modules.md`
+			`"some element is least" from docs/specs/proof-modules.md`
 	}
 	search := "the formulas are too large to search for a counterexample"
 	if first.searched > 0 {

@@ -20,7 +20,7 @@
 // A proof trusts these files: module.go, syntax.go, translate.go, operators.go, steps.go,
 // system.go, obligations.go, attempts.go, theorem.go, liveness.go, enabled.go, always.go, sizes.go
 // and specification.go, and package logic without its triggers and its search.
-// docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
+// docs/specs/proof-modules.md describes the subset of TLA+ that they accept.
 //
 // [Infer] finds an invariant for a module that lacks one. infer.go lists its files.
 //

@@ -5,8 +5,6 @@ import (
 	"strings"
 )
 
-const recoverPage = " in docs/how-to/recover.md"
-
 // describe returns a step in words.
 func (s *step) describe() string {
 	nodes := nodesText(s.Nodes)
@@ -25,13 +23,13 @@ func (s *step) describe() string {
 	case doMove:
 		return "if the address of " + nodes + " has changed, stop any original and run 'viewstamp " +
 			"member address'; otherwise open the firewall; see 'Change an address' in " +
-			"docs/how-to/change-members.md"
+			"docs/broker/members.md"
 	case doReplace:
 		return "replace the directory of " + nodes + ", and keep the old one, which may have the last " +
-			"copy of a write; see 'Replace a disk'" + recoverPage
+			"copy of a write; see 'Replace a disk' in docs/broker/recover.md"
 	case doGiveUp:
 		return "stop all nodes, run 'viewstamp rebuild' with the directories of " + nodes + " to find " +
-			"the lost op, and then 'viewstamp give-up'; see 'Give up an op'" + recoverPage
+			"the lost op, and then 'viewstamp give-up'; see 'Give up an op' in docs/broker/recover.md"
 	case doRebuild:
 		return "stop all nodes, and run 'viewstamp rebuild' with the directories of " + nodes +
 			", and with each that you have moved aside; its report says what is lost"

@@ -26,7 +26,7 @@ func scenariosCommand(env *cli.Env) *cobra.Command {
 		Short: "list the built-in scenarios of 'viewstamp test', or print one",
 		Long: cli.Long(`List the built-in scenarios, or print the one with a name. Each is a file for
 'viewstamp test --scenario', and names the public source of its bug. Start from one to write your
-own; see docs/how-to/write-a-scenario.md.`,
+own; see docs/conformance/write-a-scenario.md.`,
 			"viewstamp test scenarios",
 			"viewstamp test scenarios elected_during_transfer",
 			"viewstamp test scenarios --out scenarios"),

@@ -106,6 +106,15 @@ func commentPathCases(t *testing.T) map[string]ruleCase {
 			with(t, "model/vsr/note.go", modelHeader+harmless+"// Edit impl/vsr/gone.go.\n"),
 			"model/vsr/note.go:4: comment-paths: a comment names impl/vsr/gone.go,",
 		},
+		"an alert that names a moved page": {
+			with(t, "alerts.yml", "# Alerts\nsummary: see docs/gone.md\n"),
+			"alerts.yml:2: manual-paths: names docs/gone.md,",
+		},
+		"an error that names a renamed heading": {
+			with(t, "model/vsr/note.go", modelHeader+
+				"const remedy = \"see 'Gone' in \" +\n\t\"docs/internals/rules.md\"\n"),
+			"manual-paths: names the heading 'Gone', which docs/internals/rules.md does not have",
+		},
 		"a comment of TLA+ that names a moved folder": {
 			with(t, "spec/Note.tla", "\\* The model is in (internal/gone).\n"),
 			"spec/Note.tla:1: comment-paths: a comment names internal/gone,",

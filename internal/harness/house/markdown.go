@@ -90,8 +90,12 @@ func anchors(lines []string) map[string]bool {
 		if match == nil || fenced[i] == "" {
 			continue
 		}
-		text := strings.ToLower(linkText.ReplaceAllString(match[1], "$1"))
-		found[strings.ReplaceAll(notInAnchor.ReplaceAllString(text, ""), " ", "-")] = true
+		found[anchorOf(match[1])] = true
 	}
 	return found
+}
+
+func anchorOf(heading string) string {
+	text := strings.ToLower(linkText.ReplaceAllString(heading, "$1"))
+	return strings.ReplaceAll(notInAnchor.ReplaceAllString(text, ""), " ", "-")
 }

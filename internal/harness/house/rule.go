@@ -59,6 +59,7 @@ func Rules() []Rule {
 		{"rule-map", "each rule in " + rulesPath + " leads to names that exist", checkRuleMap},
 		{"links", "relative links in Markdown resolve", checkLinks},
 		{"comment-paths", "every path of this repository in a comment exists", checkCommentPaths},
+		{"manual-paths", "every page and heading that a message names exists", checkManualPaths},
 		{"places", "no file names a machine-specific path or a package registry", checkPlaces},
 	}
 }

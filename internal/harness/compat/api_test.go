@@ -84,7 +84,7 @@ func breaks(released, now source) []string {
 // documented are the packages of docs/reference/compatibility.md.
 var documented = strings.Fields(`./replicate ./replicate/replicatetest ./impl/client ./impl/protocol
 	./impl/batch ./linearizability ./linearizability/history ./model/explore ./model/explore/command
-	./vsrtest ./traces/conform ./traces ./impl/vsr ./impl/wire`)
+	./spectest ./vsrtest ./traces/conform ./traces ./impl/vsr ./impl/wire`)
 
 func TestTheDocumentedGoAPIOfTheLastReleaseRemains(t *testing.T) {
 	t.Parallel()

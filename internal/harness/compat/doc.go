@@ -36,7 +36,8 @@
 // # Add a release
 //
 //  1. Add the commit and version to releases.txt, and to the table in
-//     docs/reference/compatibility.md. Name the release in CHANGELOG.md.
+//     docs/older-releases.md. Name the release in CHANGELOG.md. Move the upgrade steps of the
+//     release before it to that page, and give that release a row under "Earlier releases".
 //  2. Create testdata/COMMIT with data that the release wrote, laid out like the folder of the
 //     previous release.
 //  3. Record its surface: go test ./internal/harness/compat -binary PATH_TO_RELEASE -record COMMIT.

@@ -82,8 +82,8 @@
 // # Keep upgrades working
 //
 // A cluster runs two releases during an upgrade, so a new message, operation or stored format needs
-// a feature level. The table in docs/broker/upgrade.md lists the levels. If the last of them is not
-// released yet (see docs/reference/compatibility.md), use that level. Otherwise raise LevelMax in
+// a feature level. The table in docs/older-releases.md lists the levels. If the last of them is not
+// released yet (that page also lists the releases), use that level. Otherwise raise LevelMax in
 // groups/node.go, and in metadata/level.go for the broker or engine/levels.go for the library. Add
 // a row to that table, and update the level in the commands and output of that page. Name the level
 // with a constant, like failoverLevel in peers.go.

@@ -16,7 +16,7 @@
 //
 // Package replicatetest tests your machine and client code under simulated faults.
 // docs/library/tutorial.md shows both packages, and examples/kv is a complete service.
-// docs/library/operate.md describes operation and limits.
+// docs/library/operate.md describes operation, and docs/library/limits.md the limits.
 //
 // # Metrics
 //

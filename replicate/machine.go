@@ -110,7 +110,7 @@ type Digester interface {
 // shows a different state stops with [ErrDiverged] before it changes the machine. Without a digest
 // the nodes compare their snapshots, which can differ even for equal states. A node whose snapshot
 // differs therefore does not stop. It keeps a copy of its state in its directory, warns, and
-// restores the cluster's state (docs/library/on-disk.md has the limits).
+// restores the cluster's state (docs/library/limits.md has the limits).
 //
 // The snapshots of a Durable must include the index. Restore is called on the running machine, and
 // must replace the whole state and the index in one step, for example by renaming a file.

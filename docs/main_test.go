@@ -79,7 +79,9 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 	t.Parallel()
 	all := pages(t)
 	for path := range all {
-		if strings.HasPrefix(path, "docs/internals/") {
+		if path == "docs/older-releases.md" {
+			assert.Contains(t, read(t, "../CHANGELOG.md"), "]("+path+")")
+		} else if strings.HasPrefix(path, "docs/internals/") {
 			listed := strings.Contains(read(t, "../CONTRIBUTING.md"), "]("+path+")")
 			assert.True(t, listed, "CONTRIBUTING.md has no link to %s", path)
 		} else if name, is := strings.CutPrefix(path, "docs/"); is && name != "README.md" {

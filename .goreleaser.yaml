@@ -1,4 +1,4 @@
-# Release archives. docs/install.md has the commands.
+# Release archives. docs/internals/checks.md has the commands.
 version: 2
 project_name: viewstamp
 

@@ -18,6 +18,10 @@
 // it. A fact without a test counts as false. The same test covers the arrows that a page draws as
 // lost, the log views that a lesson states, and the terminal's account of a mutant's steps.
 //
+// A sentence states only what its step shows: what a replica received, stored, recorded, lost or
+// sent. It gives no rule, because a defect may break that rule. The reason for a refusal is the one
+// that the replica has recorded. A command of many steps, such as settle, is only named.
+//
 // # Lessons
 //
 // Lessons are the scenarios in traces/testdata/lessons. The first comment is the title, and each

@@ -2,7 +2,7 @@
 //
 // The other checks either stop a node or leave it fast. These try the range in between: the number
 // of clients, the round trip and the bandwidth of links, and the fixed cost of a sync or of a
-// transaction. docs/performance.md has the ranges and the results.
+// transaction. docs/internals/benchmarks.md has the ranges and the results.
 //
 // Each point has a bottleneck, which allows a certain rate. The work must reach half of that rate.
 // When the cause ends, nine tenths of the usual rate must be back within 10 s.

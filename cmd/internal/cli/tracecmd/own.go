@@ -54,7 +54,7 @@ func (v *valueFlags) declareValues(flags *pflag.FlagSet) {
 		"with --spec: each object in a state has all of its keys")
 	flags.BoolVar(&v.isStrict, "strict", false,
 		"with --spec: refuse each null, and each field or line that would be ignored;\n"+
-			"a pass with a suspicion is undecided")
+			"a pass is undecided if anything unchecked may hide a bug")
 }
 
 // refuse returns the error of --strict, or nil.

@@ -17,9 +17,11 @@ var targets = map[string]string{
 	"kubernetes": "test-kubernetes", "systemd": "test-systemd",
 }
 
-// labPlace marks the commands that the lab's scenario "kubernetes" runs in a pod. The lab reads
-// only labPage.
-const labPlace, labPage = "lab", "docs/broker/deploy.md"
+// labPlace marks the commands that the lab's scenarios "kubernetes" and "tls-move" run.
+const labPlace = "lab"
+
+// labPages are the only pages in which the lab looks for those commands.
+var labPages = []string{"docs/broker/kubernetes.md", "docs/broker/security.md"}
 
 // dataLanguages are the languages of blocks that hold no commands.
 var dataLanguages = []string{
@@ -112,7 +114,7 @@ func TestEveryCommandOfTheGuidesIsRun(t *testing.T) {
 		}
 	}
 	for path, text := range all {
-		if path != labPage {
+		if !slices.Contains(labPages, path) {
 			assert.Empty(t, blocksIn(labPlace, text), "the lab does not read %s", path)
 		}
 		if isGuide(path) {

@@ -22,14 +22,14 @@ func kubernetes(c *cluster) {
 	c.must(os.Chmod(c.hostsFile(), 0o644))
 	m, err := readManifest(filepath.Join(deployFolder, "viewstamp.yaml"))
 	c.must(err)
-	// The first block founds the cluster, and the second removes two members.
-	blocks := c.blocksOf("## Kubernetes", labFence, 2)
+	founding := c.blocksOf(installSection, labFence, 1)[0]
+	removal := c.blocksOf(scaleSection, labFence, 1)[0]
 	s := newStatefulSet(c, m)
-	s.install(blocks[0])
+	s.install(founding)
 	s.startLoad(4)
 	s.loseFirstVolume()
 	s.scaleUp()
-	s.scaleDown(blocks[1])
+	s.scaleDown(removal)
 	s.logf("all pods crash, and return at new addresses")
 	s.kill(s.nodes...)
 	s.reschedule(s.nodes...)
@@ -44,7 +44,7 @@ func (s statefulSet) follow(block string) {
 	for line := range strings.Lines(block) {
 		command, found := strings.CutPrefix(line, prefix)
 		if !found {
-			s.must(fmt.Errorf("%s has the line %q, expected %q first", operateGuide, line, prefix))
+			s.must(fmt.Errorf("%s has the line %q, expected %q first", kubernetesGuide, line, prefix))
 		}
 		s.run(first.machine.command(s.inContainer(first, strings.Fields(command)...)...)...)
 	}

@@ -46,9 +46,14 @@ func TestTheNetworkPolicyClosesOnlyTheAdminPort(t *testing.T) {
 
 func TestTheGuideHasTheBlocksThatTheLabRuns(t *testing.T) {
 	t.Parallel()
-	for heading, count := range map[string]int{"## Kubernetes": 2, moveHeading: 3, renewHeading: 2} {
-		blocks, err := readBlocks(filepath.Join(sourceTree, operateGuide), heading, labFence)
+	for s, count := range map[section]int{
+		installSection: 1, scaleSection: 1, moveSection: 3, renewSection: 2,
+	} {
+		blocks, err := s.readBlocks(sourceTree, labFence)
 		require.NoError(t, err)
-		assert.Len(t, blocks, count, heading)
+		assert.Len(t, blocks, count, s.heading)
 	}
+	signing, err := setUpSection.readBlocks(sourceTree, "console needs=openssl")
+	require.NoError(t, err)
+	assert.Len(t, signing, 1)
 }

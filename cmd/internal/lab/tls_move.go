@@ -21,13 +21,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/pemfile"
 )
 
-// The sections of the guide that the scenario tls-move follows.
-const (
-	setUpHeading = "## Set up the nodes"
-	moveHeading  = "### Move clients to TLS"
-	renewHeading = "### Renew certificates"
-)
-
 // tlsMove is an operator who follows the guide, and the workload that configures the nodes.
 type tlsMove struct {
 	changingBroker
@@ -57,10 +50,10 @@ func moveToTLS(c *cluster) {
 	c.startLoad(4)
 	began := time.Now()
 
-	steps := c.blocksOf(moveHeading, labFence, 3)
+	steps := c.blocksOf(moveSection, labFence, 3)
 	restart, check, count := steps[0], steps[1], steps[2]
-	m.follow(c.nodes[0], c.blocksOf(setUpHeading, "console needs=openssl", 1)[0])
-	m.table = c.blocksOf(moveHeading, "toml", 1)[0]
+	m.follow(c.nodes[0], c.blocksOf(setUpSection, "console needs=openssl", 1)[0])
+	m.table = c.blocksOf(moveSection, "toml", 1)[0]
 	m.onEachMachine(restart)
 	m.follow(c.nodes[0], check)
 	authorities, _, err := pemfile.Authorities(filepath.Join(c.Scratch, "authority.crt"))
@@ -99,7 +92,7 @@ func (m *tlsMove) requireTLS() {
 
 // renew replaces the certificate. Each node must then show the new one to new connections.
 func (m *tlsMove) renew() {
-	c, steps := m.c, m.c.blocksOf(renewHeading, labFence, 2)
+	c, steps := m.c, m.c.blocksOf(renewSection, labFence, 2)
 	m.follow(c.nodes[0], steps[0])
 	m.onEachMachine(steps[1])
 	renewed, err := pemfile.KeyPair(filepath.Join(c.Scratch, "node.crt"),

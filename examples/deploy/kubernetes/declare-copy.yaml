@@ -1,5 +1,5 @@
 # Declares that one volume of viewstamp.yaml was restored from a snapshot. Its pod must not run.
-# docs/broker/deploy.md has the steps.
+# docs/broker/kubernetes.md has the steps.
 apiVersion: batch/v1
 kind: Job
 metadata:

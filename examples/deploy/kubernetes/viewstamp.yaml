@@ -1,5 +1,5 @@
 # A cluster of the broker. It needs the Secret "viewstamp", and is founded once by hand. The
-# page docs/broker/deploy.md has the steps.
+# page docs/broker/kubernetes.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:

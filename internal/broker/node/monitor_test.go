@@ -90,7 +90,10 @@ func TestMetricsNamePartitionsAndConsumersWithinABound(t *testing.T) {
 	text += "\nviewstamp_mesh_connected \nviewstamp_mesh_relayed \nviewstamp_mesh_unstable " +
 		"\nviewstamp_clock_offset_seconds \nviewstamp_certificate_expiry_timestamp_seconds " +
 		"\nviewstamp_certificate_expires_soon "
-	for _, file := range []string{deployment + "alerts.yml", "../../../docs/broker/monitor.md"} {
+	const manual = "../../../docs/broker/"
+	for _, file := range []string{
+		deployment + "alerts.yml", manual + "monitor.md", manual + "troubleshoot.md",
+	} {
 		content, err := os.ReadFile(file)
 		require.NoError(t, err)
 		for _, name := range regexp.MustCompile(`viewstamp_\w+`).FindAllString(string(content), -1) {

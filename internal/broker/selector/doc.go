@@ -10,7 +10,7 @@
 // unread bytes postpone a race, and a slow path gets a health ping.
 //
 // These rules have about 15 thresholds, which are only tested together. Do not add more. A case
-// that they do not cover belongs in docs/broker/limits.md.
+// that they do not cover belongs in docs/internals/fault-model.md.
 //
 // For example, node A freezes while a send is in flight:
 //

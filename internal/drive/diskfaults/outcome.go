@@ -42,9 +42,9 @@ const OlderDirectory Outcome = "unnoticed: the whole directory is an older copy"
 func (o Outcome) Limit() string {
 	switch o {
 	case OlderDirectory:
-		return "a-group-can-go-on-without-acknowledged-writes"
+		return "a-snapshot-is-restored-without-being-declared"
 	case NoDirectory, NoWAL, NoFirstSnapshot, NoStateFile:
-		return "a-node-cannot-repair-some-of-its-files"
+		return "when-a-node-cannot-start-or-repair-itself"
 	case Trusted, Untrusted:
 	}
 	return ""

@@ -70,7 +70,7 @@ func TestEachLimitOfTheSweepIsInTheManual(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/broker/limits.md")
 	require.NoError(t, err)
 	var anchors []string
-	for _, heading := range regexp.MustCompile(`(?m)^### (.*)$`).FindAllSubmatch(page, -1) {
+	for _, heading := range regexp.MustCompile(`(?m)^###? (.*)$`).FindAllSubmatch(page, -1) {
 		anchors = append(anchors, strings.ReplaceAll(strings.ToLower(string(heading[1])), " ", "-"))
 	}
 	for _, o := range []Outcome{OlderDirectory, NoDirectory, NoWAL, NoFirstSnapshot, NoStateFile} {

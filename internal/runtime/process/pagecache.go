@@ -99,7 +99,7 @@ func (p *Process) logRecovery(served bool) {
 	}
 	if files := p.storage.SetAside(); len(files) > 0 {
 		p.log.Error("acknowledged writes were lost earlier, or a replica has diverged; this "+
-			"directory may have the only copy, so see 'After a loss' in docs/broker/recover.md",
+			"directory may have the only copy, so see 'After a loss' in docs/broker/troubleshoot.md",
 			"files", files)
 	}
 	switch {

@@ -246,7 +246,7 @@ func (h *Host) recordLoss(d *vsr.Displaced, fate vsr.Fate) bool {
 func (h *Host) halt() {
 	h.haltWith(suffixHalted, "acknowledged writes are lost: the group continued without ops that "+
 		"this replica has executed", "Its data directory may have the only copy of those writes, so "+
-		"keep it; see 'After a loss' in docs/broker/recover.md")
+		"keep it; see 'After a loss' in docs/broker/troubleshoot.md")
 }
 
 // HaltAsDiffering permanently takes this replica out of its group, because its state differs from

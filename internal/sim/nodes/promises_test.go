@@ -64,6 +64,12 @@ func TestThePromisesCoverTheGuaranteesRulesAndInvariants(t *testing.T) {
 	want := slices.Concat(
 		captures(`(?m)^## (R\d+):`, readText(t, treeRoot+"/docs/internals/rules.md")),
 		captures(`(?m)^## (.+)`, readText(t, treeRoot+"/docs/broker/guarantees.md")))
+	for heading, page := range map[string]string{
+		"Readiness": "monitor", "Expiry": "topics", "Size limits": "topics",
+	} {
+		assert.Contains(t, readText(t, treeRoot+"/docs/broker/"+page+".md"), "\n## "+heading+"\n")
+		want = append(want, heading)
+	}
 	manifest, err := spec.Read()
 	require.NoError(t, err)
 	isOfModules := func(c spec.Cfg) bool { return slices.Contains(modules, c.Module) }

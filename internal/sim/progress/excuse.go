@@ -8,16 +8,16 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 )
 
-// Excuse is why a quorum may wait. It is the heading of an entry under "A group stops" in
+// Excuse is why a quorum may wait. It is the heading of an entry under "When a group stops" in
 // docs/broker/limits.md.
 type Excuse string
 
 // The excuses.
 const (
-	ReplacedDiskWaits Excuse = "A replaced disk waits for a view"
-	TooFewTrusted     Excuse = "Too few logs are trusted"
-	NewVotersFail     Excuse = "The new voters fail during a change"
-	NoGoodCopy        Excuse = "No good copy of an op is left"
+	ReplacedDiskWaits Excuse = "Too many nodes have new disks"
+	TooFewTrusted     Excuse = "A partition waits for all nodes"
+	NewVotersFail     Excuse = "The new nodes fail during a change"
+	NoGoodCopy        Excuse = "Every copy of an op is damaged"
 )
 
 // Excuses lists all excuses.

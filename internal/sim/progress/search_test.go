@@ -84,7 +84,7 @@ func TestEachExcuseIsInTheManual(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../docs/broker/limits.md")
 	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## A group stops\n")
+	_, section, _ := strings.Cut(string(page), "\n## When a group stops\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, excuse := range Excuses() {
 		assert.Contains(t, section, "### "+string(excuse)+"\n")

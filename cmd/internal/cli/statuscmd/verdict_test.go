@@ -95,7 +95,7 @@ func TestTheVerdictNamesOneStepForOneToSevenVoters(t *testing.T) {
 	}
 }
 
-// The table in docs/broker/recover.md says how many copies heal.
+// The table in docs/broker/recover.md says how many copies catch up.
 func TestNoVerdictGivesUpDataThatTheClusterCanKeep(t *testing.T) {
 	t.Parallel()
 	heal := []int{1: 0, 2: 1, 3: 1, 4: 1, 5: 2, 6: 2, 7: 2}

@@ -85,8 +85,8 @@
 // a feature level. The table in docs/older-releases.md lists the levels. If the last of them is not
 // released yet (that page also lists the releases), use that level. Otherwise raise LevelMax in
 // groups/node.go, and in metadata/level.go for the broker or engine/levels.go for the library. Add
-// a row to that table, and update the level in the commands and output of that page. Name the level
-// with a constant, like failoverLevel in peers.go.
+// a row to that table, and update the level in the commands and output of docs/broker/upgrade.md.
+// Name the level with a constant, like failoverLevel in peers.go.
 //
 //   - A message between nodes: send it only if Node.Holds reports its level.
 //   - A message between replicas: the core in impl/vsr does not know the level, so give it an input

@@ -45,7 +45,8 @@ func (h *Host) watchOutage() {
 	o.ticks++
 	if o.ticks == limit {
 		now := h.core.Standing()
-		text := "the group has no primary; it needs a quorum, so start the nodes that are down"
+		text := "the group has no primary; it needs a quorum, so start the nodes that are down, " +
+			"or, if they run, check that each node is at its listed address"
 		if h.group.awaitsRoom.Load() {
 			text = "this replica cannot follow a view change, because it has no room to store the view; " +
 				"free space on the disk of its data directory, or enlarge that disk"

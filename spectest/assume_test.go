@@ -116,7 +116,8 @@ func TestAnAssumedBoundOfAnInternalActionEndsAWalk(t *testing.T) {
 			start: func() spectest.Driver {
 				var s struct{ Waiting, ID int }
 				return driverOf(&s, map[string]any{"Ask": func() {
-					if s.ID++; s.ID == skipped {
+					s.ID++
+					if s.ID == skipped {
 						s.ID++
 					}
 				}})

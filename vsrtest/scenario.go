@@ -186,9 +186,10 @@ func (p *parser) addHeading(verb string, arguments []string) error {
 	}
 	if verb == "group" {
 		size, err := strconv.Atoi(strings.Join(arguments, " "))
-		if p.Replicas = size; err != nil || size < 3 || size > groupMax {
+		if err != nil || size < 3 || size > groupMax {
 			return fmt.Errorf("expected a group of 3 to %d replicas", groupMax)
 		}
+		p.Replicas = size
 		return nil
 	}
 	p.needs = lists.Map(arguments, func(word string) Recovery { return Recovery(word) })

@@ -7,8 +7,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
-// nobody is an id that no user has, because ids are dense and their number is limited.
-const nobody = math.MaxUint32
+// noUser is an id that no user has, because ids are dense and their number is limited.
+const noUser = math.MaxUint32
 
 // ResolveSwap returns the plain request that enters the log for a swap by the user sender. The
 // state must be the one on which that request will execute.
@@ -24,7 +24,7 @@ func (m *Machine) ResolveSwap(
 		u.name == r.ExpectedName && bytes.Equal(encoded(u.permissions), encoded(r.Expected)) {
 		return &r.UpdatePermissions
 	}
-	return &protocol.UpdatePermissions{User: protocol.ID(nobody)}
+	return &protocol.UpdatePermissions{User: protocol.ID(noUser)}
 }
 
 func encoded(p *protocol.Permissions) []byte {

@@ -11,8 +11,8 @@ import (
 )
 
 // A replica on a replaced disk has no vote until it has joined a running view (R16). If the other
-// voters are no view-change quorum, the group therefore stops for good, as with two replaced disks
-// of three. A replica that waits for a view tells its peers so, and each node can then name the
+// voters are no view-change quorum, the group therefore stops permanently, as with two replaced
+// disks of three. A replica that waits for a view tells its peers so, and each node then names the
 // remedy. The notices change nothing in the protocol. Peers that do not admit each other learn the
 // same from their handshakes.
 
@@ -59,13 +59,17 @@ func (g *Group) tickLostDisks() {
 	// A wiped replica boots in view 0, which says nothing until a primary has confirmed it.
 	if !now.Wiped || n.Serves(now) && !wiped.Has(now.Primary) && !g.host.Progress().Unconfirmed {
 		l.waited = 0
-	} else if l.waited += g.batch; l.waited >= wipedTicks && l.waited%wipedTicks < g.batch {
+	} else {
+		l.waited += g.batch
+	}
+	if l.waited >= wipedTicks && l.waited%wipedTicks < g.batch {
 		g.sendWiped()
 	}
 	wiped &^= members.Only(n.config.Replica)
 	wiped.AddIf(l.waited > 0, n.config.Replica)
 	hadTooFew := g.HasTooFewDisks()
-	if l.stopped += g.batch; !n.lacksDisks(g.voters(now.View), wiped) || g.Unready() == "" {
+	l.stopped += g.batch
+	if !n.lacksDisks(g.voters(now.View), wiped) || g.Unready() == "" {
 		l.stopped = 0
 	}
 	if g.HasTooFewDisks() && !hadTooFew && !n.loggedLostDisks.Swap(true) {

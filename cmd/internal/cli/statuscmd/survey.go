@@ -43,7 +43,8 @@ func judge(answers []answer) verdict {
 		return verdict{Next: step{Action: doResolve, Text: twoClusters}}
 	}
 	v := decide(all.members(reference))
-	if v.Next.Text = v.Next.describe(); v.IfGone != nil {
+	v.Next.Text = v.Next.describe()
+	if v.IfGone != nil {
 		v.IfGone.Text = v.IfGone.describe()
 	}
 	return v

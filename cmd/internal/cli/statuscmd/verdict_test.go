@@ -39,7 +39,8 @@ var kinds = map[rune]member{
 func clusterOf(letters string) (c cluster) {
 	for node, letter := range letters {
 		m := kinds[letter]
-		if m.node = node; m.role == "" {
+		m.node = node
+		if m.role == "" {
 			m.role = members.RoleVoter
 		}
 		c = append(c, m)

@@ -154,14 +154,16 @@ func repeatsStartView(v *variant, in vsrtest.Input) bool {
 
 func TestADeviationIsFollowedToItsHarm(t *testing.T) {
 	t.Parallel()
-	followed := 0
-	for seed := uint64(1); seed <= 200 && followed < 2; seed++ {
-		o := vsrtest.Options{FirstSeed: seed, Seeds: 1}
-		result := run(t, tampered(repeatsStartView), o)
-		if result.Deviation == nil {
-			continue
+	// Few seeds have the deviation. After a change, the search goes on from the known ones.
+	seed := uint64(0)
+	for _, known := range []uint64{56, 81} {
+		var o vsrtest.Options
+		var result vsrtest.Result
+		for seed = max(seed, known); result.Deviation == nil; seed++ {
+			require.LessOrEqual(t, seed, uint64(300))
+			o = vsrtest.Options{FirstSeed: seed, Seeds: 1}
+			result = run(t, tampered(repeatsStartView), o)
 		}
-		followed++
 		require.NotNil(t, result.Violation, "%v", result)
 
 		o.SafetyOnly = true
@@ -169,7 +171,6 @@ func TestADeviationIsFollowedToItsHarm(t *testing.T) {
 		require.Equal(t, vsrtest.Safety, result.Violation.Class)
 		require.Nil(t, result.Deviation)
 	}
-	require.Equal(t, 2, followed)
 }
 
 func TestKeepGoingListsEachFaultOnce(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/longtest"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
 )
 
@@ -45,6 +46,8 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 		freezes  bool
 		// named is a regular expression that every failure must match.
 		named string
+		// known is the first seed that fails, at which the short test begins its search.
+		known uint64
 	}{
 		{mistake: "clock", named: "probably reads the clock"},
 		{mistake: "coarse clock", named: "probably reads the clock"},
@@ -65,7 +68,7 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 			controls: replicatetest.Controls{LostDiskIsNew: true, Validated: true},
 		},
 		{
-			mistake: "lost disk is new", named: "a defect of viewstamp",
+			mistake: "lost disk is new", named: "a defect of viewstamp", known: 15,
 			controls: replicatetest.Controls{LostDiskIsNew: true},
 		},
 		{
@@ -80,7 +83,8 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 				test = freezerTest(tc.mistake)
 			}
 			var failures []string
-			for seed := uint64(0); seed < seeds && (!testing.Short() || failures == nil); seed++ {
+			first := longtest.Size(0, tc.known)
+			for seed := first; seed < seeds && (!testing.Short() || failures == nil); seed++ {
 				if failure := replicatetest.Seed(t, test, seed, tc.controls).Failure; failure != "" {
 					assert.Regexp(t, tc.named, failure, "seed %d", seed)
 					failures = append(failures, failure)

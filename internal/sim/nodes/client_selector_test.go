@@ -14,7 +14,7 @@ func TestClientsLeaveFaultyNodesByTheirRule(t *testing.T) {
 	t.Parallel()
 	first := uint64(0)
 	if testing.Short() {
-		first = 150 // Few seeds make a client leave. After a change, the search goes on from here.
+		first = 160 // Few seeds make a client leave. After a change, the search goes on from here.
 	}
 	left, refused := 0, 0
 	for seed := first; left == 0 || refused == 0; seed++ {

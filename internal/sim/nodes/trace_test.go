@@ -106,7 +106,8 @@ func TestEachFieldOfAnEventTakesMoreThanOneValue(t *testing.T) {
 			return strings.HasPrefix(name, "Choices.")
 		})
 	}
-	for seed := uint64(1); seed <= seedsMax && len(constant) > 0; seed++ {
+	const known = 8 // Earlier seeds leave three fields constant.
+	for seed := uint64(known); seed <= seedsMax && len(constant) > 0; seed++ {
 		options := nodes.Options{Seed: seed, Ticks: 600}
 		if _, lacksOpenOp := constant["Choices.Open"]; lacksOpenOp && len(constant) == 1 {
 			// Few merges leave an op open, and recording costs several times as much as a run.

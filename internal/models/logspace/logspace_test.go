@@ -69,7 +69,7 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 }
 
 // Each mutant is caught by the property of its comment, in as many states as its cfg says.
-func TestEachMutantIsCaught(t *testing.T) {
+func TestEachMutantOfTheLogSpaceIsCaught(t *testing.T) {
 	t.Parallel()
 	fails := one(3)
 	fails.Every, fails.Half, fails.MaxFail = 1, 1, 1

@@ -130,7 +130,7 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 }
 
 // Each mutant is caught by the property of its comment, in as many states as TLC needs.
-func TestEachMutantIsCaught(t *testing.T) {
+func TestEachMutantOfTheSessionsIsCaught(t *testing.T) {
 	t.Parallel()
 	caught := map[sessions.Bug]bool{}
 	for _, tc := range []struct {

@@ -21,9 +21,14 @@ func runToy(t *testing.T, switches string, seeds int) vsrtest.Result {
 func TestAReplicaThatErasesAnAcknowledgedOpFails(t *testing.T) {
 	t.Parallel()
 	// In the first, a repeated StartView erases ops. In the second, a late checkpoint does.
-	for _, bug := range []string{"repeat_null", "checkpoints old_checkpoint"} {
-		result := runToy(t, carefulToy+" "+bug, 200)
-		require.NotNil(t, result.Deviation, "%s: %v", bug, result)
+	// After a change, the search goes on from the known seed.
+	for bug, known := range map[string]uint64{"repeat_null": 16, "checkpoints old_checkpoint": 2} {
+		var result vsrtest.Result
+		for seed := known; result.Deviation == nil; seed++ {
+			require.LessOrEqual(t, seed, uint64(200), "no seed shows %s", bug)
+			o := vsrtest.Options{Recovery: vsrtest.Durable, FirstSeed: seed, Seeds: 1}
+			result = run(t, newToy(carefulToy+" "+bug), o)
+		}
 		require.Equal(t, "keep-acknowledged-ops", result.Deviation.Rule, bug)
 		require.Contains(t, result.Deviation.Message, "reports null for op", bug)
 	}

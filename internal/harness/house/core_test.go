@@ -113,7 +113,7 @@ func commentPathCases(t *testing.T) map[string]ruleCase {
 		"an error that names a renamed heading": {
 			with(t, "model/vsr/note.go", modelHeader+
 				"const remedy = \"see 'Gone' in \" +\n\t\"docs/internals/rules.md\"\n"),
-			"manual-paths: names the heading 'Gone', which docs/internals/rules.md does not have",
+			"model/vsr/note.go:3: manual-paths: names the heading 'Gone', which docs/internals/rules.md",
 		},
 		"a comment of TLA+ that names a moved folder": {
 			with(t, "spec/Note.tla", "\\* The model is in (internal/gone).\n"),

@@ -9,9 +9,11 @@ import (
 	"strings"
 )
 
-// TLC has no option that bounds its states. So a new root module defines a constraint, which is
+// TLC has no option that bounds its states. So a new root module defines an invariant, which is
 // always true and ends the search at the bound. A second module keeps the names of the standard
 // modules from clashing with the user's.
+//
+// A constraint would cost more, because TLC evaluates it for each step, and not for each new state.
 const (
 	boundedModule = "ViewstampBounded"
 	boundedText   = "ViewstampCount == INSTANCE " + countModule + "\n" +
@@ -36,7 +38,7 @@ func (j Job) bounded() Job {
 	}
 	j = j.extended(boundedModule, fmt.Sprintf(boundedText, j.StatesMax, strings.Join(j.MayGrow, ", ")))
 	j.Files[countModule+".tla"] = []byte(countText)
-	j.Config += "\nCONSTRAINT " + boundName + "\n"
+	j.Config += "\nINVARIANT " + boundName + "\n"
 	j.lazy = append(slices.Clone(j.lazy), boundName)
 	return j
 }

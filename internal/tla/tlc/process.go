@@ -25,32 +25,6 @@ type exit struct {
 	stderr     string  // The end of the standard error.
 }
 
-// Java's options for a run that is over before its compilers have paid off, and for
-// one that is not.
-var (
-	shortRun = []string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}
-	longRun  = []string{"-XX:+UseParallelGC"}
-)
-
-// lateCompilers are options for a run of unknown length. They keep Java from compiling the code
-// that only a start needs, which would take a third of a small run's CPU time. They also turn off
-// the counters for jstat, with which Java times its compilers and each class that it loads.
-var lateCompilers = []string{
-	"-XX:Tier3InvocationThreshold=700", "-XX:Tier3MinInvocationThreshold=300",
-	"-XX:Tier3CompileThreshold=3000", "-XX:Tier4InvocationThreshold=600000",
-	"-XX:Tier4MinInvocationThreshold=80000", "-XX:Tier4CompileThreshold=1500000",
-	"-XX:Tier4BackEdgeThreshold=4000000", "-XX:-UsePerfData",
-}
-
-// CompilerOptions returns Java's options for a run of unknown length. They pay only with the class
-// archive, so there are none without it.
-func (t *Tools) CompilerOptions() []string {
-	if !t.kit.isReady {
-		return nil
-	}
-	return lateCompilers
-}
-
 // StackOptions returns the size of Java's stacks, unless the user has chosen one. Java's default
 // holds a few hundred calls of a recursive operator, and fewer while TLC's code is not compiled.
 // With 16 times as much, a spec that passes in plain TLC does not depend on the compilers.

@@ -147,3 +147,43 @@ func TestTheOthersLearnOfTheLastCommitWithinATick(t *testing.T) {
 		}
 	})
 }
+
+// largeState takes as long to restore as a large state does.
+type largeState struct{ *counter }
+
+func (m largeState) Restore(r io.Reader) error {
+	pass(8 * time.Second)
+	return m.counter.Restore(r)
+}
+
+func TestANodeCatchesUpWhileItsPeersCallCheckpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		machine := func() largeState { return largeState{newCounter()} }
+		c := started(t, 3, machine)
+		c.submit(0, "")
+		ctx, cancel := context.WithCancel(c.ctx)
+		var peers sync.WaitGroup
+		defer peers.Wait()
+		defer cancel()
+		for _, node := range c.nodes[:2] {
+			require.NoError(t, node.Checkpoint(ctx))
+			peers.Go(func() {
+				for ; ctx.Err() == nil; pass(time.Second) {
+					_, _ = node.Submit(ctx, nil)
+				}
+			})
+			peers.Go(func() {
+				for ; ctx.Err() == nil; pass(5 * time.Second) {
+					_ = node.Checkpoint(ctx)
+				}
+			})
+		}
+		c.replaceDisk(2, machine)
+		for seconds := 0; !c.nodes[2].Status().Ready; seconds++ {
+			require.Less(t, seconds, 60, "%+v", c.nodes[2].Status())
+			pass(time.Second)
+		}
+		assert.NoError(t, c.nodes[0].Checkpoint(ctx))
+	})
+}

@@ -58,6 +58,8 @@ func (e *Engine) cover(op wire.Op, earlier *error) (isCovered bool, failure erro
 		return false, errHalted
 	case e.storage.CheckpointLacksSpace():
 		return false, storage.ErrFull
+	case e.skipsSnapshot():
+		return false, nil // A checkpoint would release the ops that a peer needs next.
 	}
 	host.Cover()
 	return false, nil

@@ -19,10 +19,13 @@ var errShut = errors.New("the shared port is shut")
 type unreliable struct {
 	net.Listener
 	failures atomic.Int64
+	// wait is how long a failing Accept has waited for a connection, in nanoseconds.
+	wait atomic.Int64
 }
 
 func (l *unreliable) Accept() (net.Conn, error) {
 	if l.failures.Add(-1) >= 0 {
+		time.Sleep(time.Duration(l.wait.Load())) //nolint:forbidigo // The clock is fake.
 		return nil, errShut
 	}
 	return l.Listener.Accept()
@@ -65,6 +68,21 @@ func TestANodeWhoseAcceptHasFailedBrieflyStaysReady(t *testing.T) {
 			w.openUnreliable(failures)
 			w.await(0, ready)
 			w.staysReady(0)
+		})
+	}
+}
+
+// On a shared port, Accept fails for each connection of a health check.
+func TestANodeWhoseAcceptRefusesForeignConnectionsStaysReady(t *testing.T) {
+	t.Parallel()
+	for _, interval := range []time.Duration{100 * time.Millisecond, 2 * time.Second} {
+		runWired(t, 1, func(_ *testing.T, w *wired) {
+			listener := w.openUnreliable(1 << 30)
+			listener.wait.Store(int64(interval))
+			pass(5 * time.Second)
+			w.staysReady(0)
+			w.stop(0)
+			pass(interval) // The last Accept outlives the node.
 		})
 	}
 }

@@ -10,6 +10,10 @@ import (
 // may get no connection for days. It is above the longest pause between two calls, which is 1 s.
 const acceptPatience = 3 * time.Second
 
+// acceptWait tells a broken listener, which fails at once, from one that has waited for a
+// connection and refused it. A listener on a shared port does that for each health check.
+const acceptWait = 50 * time.Millisecond
+
 // acceptFailures describes the listener's latest series of failures.
 type acceptFailures struct {
 	// first and last are the times of the first and the last failure.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"os"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -156,5 +157,59 @@ func TestABlankNodeJoinsNeitherOfTwoClustersButIgnoresALeftoverMachine(t *testin
 		require.NoError(t, w.waitForCall(2, w.at[2], time.Minute)())
 		require.NoError(t, <-added)
 		assert.Equal(t, []string{w.at[other], w.at[2]}, w.addresses(2))
+	})
+}
+
+// calledByTwo lets machine 0 and another cluster of one node add the same blank machine.
+func (w *wired) calledByTwo() (other, blank int) {
+	other, blank = w.foundOther(), w.reserve()
+	for _, i := range []int{0, other} {
+		node, address := w.nodes[i], w.at[blank]
+		go func() { _ = node.AddMember(w.ctx, address) }()
+	}
+	return other, blank
+}
+
+func TestABlankNodeJoinsNeitherClusterIfOneIsDistant(t *testing.T) {
+	t.Parallel()
+	for _, roundTrip := range []time.Duration{200 * time.Millisecond, 400 * time.Millisecond} {
+		runWired(t, 1, func(t *testing.T, w *wired) {
+			other, i := w.calledByTwo()
+			w.delay(other, roundTrip/2)
+			pass(10 * time.Second)
+			assert.ErrorContains(t, w.waitForCall(i, w.at[i], 12*time.Second)(), "two clusters", roundTrip)
+		})
+	}
+}
+
+func TestABlankNodeJoinsNeitherClusterIfItCannotDialOne(t *testing.T) {
+	t.Parallel()
+	runWired(t, 1, func(t *testing.T, w *wired) {
+		other, i := w.calledByTwo()
+		w.block(func(from, to int) bool { return from == i && to == other })
+		pass(time.Second)
+		assert.ErrorContains(t, w.waitForCall(i, w.at[i], 8*time.Second)(), "two clusters")
+	})
+}
+
+func TestJoinGoesOnWaitingIfOnlyABlankNodeAnswers(t *testing.T) {
+	t.Parallel()
+	runWired(t, 1, func(t *testing.T, w *wired) {
+		blank, asking := w.reserve(), w.reserve()
+		finish := w.waitForCall(blank, w.at[blank], 5*time.Second)
+		ctx, cancel := context.WithTimeout(w.ctx, 3*time.Second)
+		defer cancel()
+		err := replicate.Join(ctx, w.configs[asking], w.at[asking], w.at[blank])
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		assert.ErrorContains(t, finish(), "no member with this node's key has dialed it")
+	})
+}
+
+func TestJoinRefusesADirectoryWithOtherFilesBeforeItWaits(t *testing.T) {
+	t.Parallel()
+	runWired(t, 1, func(t *testing.T, w *wired) {
+		i := w.reserve()
+		require.NoError(t, os.WriteFile(filepath.Join(w.configs[i].Dir, "raft.db"), nil, 0o600))
+		assert.ErrorContains(t, w.waitForCall(i, w.at[i], 10*time.Second)(), "raft.db does not belong")
 	})
 }

@@ -88,6 +88,9 @@ func join(ctx context.Context, c *Config, own string, via []string) error {
 	} else if formatted {
 		return joining.CheckPlace(ctx, c.Dir)
 	}
+	if err := process.CheckBlank(c.Dir); err != nil { // Fail before an operator adds the node.
+		return err
+	}
 	list, err := awaitList(ctx, c, joining)
 	if err != nil {
 		return err

@@ -1,11 +1,15 @@
 package admission
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/storage/advice"
 )
+
+// ErrTwoClusters means that two running clusters list the address of a node that joins.
+var ErrTwoClusters = errors.New("the asked nodes are of two clusters")
 
 // ListToJoin returns the member list with which a joining node may format its empty directory.
 // address is the node's mesh address, and listings are the answers of some members. The list must
@@ -27,8 +31,8 @@ func ListToJoin(address string, listings []Listing) (*members.List, error) {
 		case newest == nil || l.List.Supersedes(newest):
 			newest = l.List
 		case l.List.Contradicts(newest):
-			return nil, fmt.Errorf("the asked nodes are of two clusters, with %s and with %s; stop the "+
-				"nodes of the earlier one", describe(newest), describe(l.List))
+			return nil, fmt.Errorf("%w, with %s and with %s; stop the nodes of the earlier one",
+				ErrTwoClusters, describe(newest), describe(l.List))
 		}
 	}
 	if newest == nil {

@@ -155,6 +155,14 @@ func openUnfinished(
 	return superblock.Open(disk, datadir.Superblock, state.Cluster, datadir.Log)
 }
 
+// CheckBlank reports the files for which [Format] would refuse a directory, which need not exist.
+func CheckBlank(directory string) error {
+	if _, err := os.Stat(directory); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return refuseForeignFiles(directory)
+}
+
 // refuseForeignFiles refuses a directory with a file that no data directory has. It ignores hidden
 // files and lost+found (datadir.IsMarker).
 func refuseForeignFiles(directory string) error {

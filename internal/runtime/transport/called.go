@@ -22,15 +22,18 @@ func (c *MeshConfig) blankIdentity() identity {
 }
 
 // HearCalls reads the listings of the members that dial a blank node, until the context ends or the
-// listener is closed. It may outlive the context by one call of Accept. It calls heard
-// concurrently, with a listing or with the reason why a connection has failed.
-func HearCalls(ctx context.Context, config MeshConfig, heard func(admission.Listing, error)) {
+// listener is closed. It may outlive the context by one call of Accept. It calls begin for each
+// result of Accept. It later calls the function that begin has returned, with a listing or with the
+// reason why the connection has failed.
+func HearCalls(
+	ctx context.Context, config MeshConfig, begin func() func(admission.Listing, error),
+) {
 	config.Limits, config.ServerTLS = config.Limits.withDefaults(), keepClientAuth(config.ServerTLS)
 	pending := make(chan struct{}, config.Limits.Pending)
 	for pause := (Backoff{First: time.Millisecond, Most: time.Second}); ctx.Err() == nil; {
 		conn, err := config.Listener.Accept()
 		if err != nil {
-			heard(admission.Listing{}, &AcceptError{err})
+			begin()(admission.Listing{}, &AcceptError{err})
 			if errors.Is(err, net.ErrClosed) || !wait(ctx, pause.Next()) {
 				return
 			}
@@ -38,6 +41,7 @@ func HearCalls(ctx context.Context, config MeshConfig, heard func(admission.List
 		}
 		select {
 		case pending <- struct{}{}:
+			heard := begin()
 			go func() {
 				heard(config.hearCall(ctx, conn))
 				<-pending

@@ -66,6 +66,20 @@ func importsOf(code string) (all, opened []string) {
 	return all, opened
 }
 
+// FilesOf returns the file of a module, and those of the folder's modules that it imports at any
+// depth.
+func (f *Folder) FilesOf(module string) map[string][]byte {
+	files := map[string][]byte{}
+	for pending := []string{module}; len(pending) > 0; pending = pending[1:] {
+		name := pending[0] + ".tla"
+		if text := f.Modules[name]; text != nil && files[name] == nil {
+			imports, _ := importsOf(codeOf(text))
+			files[name], pending = text, append(pending, imports...)
+		}
+	}
+	return files
+}
+
 // outline is the names in one module.
 type outline struct {
 	// definitions also has those within a LET.

@@ -27,8 +27,9 @@ const (
 )
 
 var (
-	word  = regexp.MustCompile(`\w+`)
-	local = regexp.MustCompile(`\bLOCAL\s+\w+`)
+	word = regexp.MustCompile(`\w+`)
+	// local matches LOCAL and the word that follows it, with any comments between the two.
+	local = regexp.MustCompile(`(?:\bLOCAL\b(?:\s|\\\*.*|\(\*(?s:.*?)\*\))+)+(\w+)`)
 )
 
 // bounded returns the job with the modules and the cfg that [Job.StatesMax] needs.
@@ -44,15 +45,18 @@ func (j Job) bounded() Job {
 }
 
 // extended returns the job with a new root module, which extends the old one. Its body begins on
-// line 3. It sees the LOCAL definitions that the cfg names, and the used ones.
+// line 3. It sees the LOCAL definitions that the cfg names, the used ones, and those of each LOCAL
+// INSTANCE. TLC would silently drop a cfg's replacement of a definition that it does not see.
 func (j Job) extended(module, body string, used ...string) Job {
 	j.Files = maps.Clone(j.Files)
 	root, words := j.Module+".tla", append(word.FindAllString(j.Config, -1), used...)
 	j.Files[root] = local.ReplaceAllFunc(j.Files[root], func(match []byte) []byte {
-		if name := string(bytes.Fields(match)[1]); name == "INSTANCE" || !slices.Contains(words, name) {
+		name := string(local.FindSubmatch(match)[1])
+		if name != "INSTANCE" && !slices.Contains(words, name) {
 			return match
 		}
-		return bytes.Replace(match, []byte("LOCAL"), []byte("     "), 1)
+		keywords := bytes.TrimSuffix(match, []byte(name))
+		return append(bytes.ReplaceAll(keywords, []byte("LOCAL"), []byte("     ")), name...)
 	})
 	j.Files[module+".tla"] = fmt.Appendf(nil, "---- MODULE %s ----\nEXTENDS %s\n%s\n====\n", module,
 		j.Module, body)

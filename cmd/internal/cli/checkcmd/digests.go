@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 )
 
@@ -19,7 +18,7 @@ func digestsOf(questions []question) map[string]string {
 		if q.path != "" {
 			digests[filepath.ToSlash(q.path)] = q.digest
 		}
-		for name, text := range spec.FilesOf(q.dir.Modules, q.cfg.Module) {
+		for name, text := range q.dir.FilesOf(q.cfg.Module) {
 			if slices.Contains(q.dir.Own, specdir.Stem(name)) {
 				name = filepath.Join(q.dir.Dir, name)
 			}

@@ -68,3 +68,11 @@ func TestTheDeadlockOfARandomSpecMayBeFalse(t *testing.T) {
 		"dice": {cli.StatusFailed, "note: Dice.tla:6 uses RandomElement", "--no-deadlock"},
 	})
 }
+
+func TestAFurtherSearchSeesTheLocalDefinitionsThatItsCfgNames(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"local-limit --cfg Imported":  {cli.StatusFailed, "Medium is also violated", "these hold"},
+		"local-limit --cfg Commented": {cli.StatusFailed, "Medium is also violated", "these hold"},
+	})
+}

@@ -1,0 +1,3 @@
+---- MODULE Limits ----
+Limit == 3
+====

@@ -25,7 +25,7 @@ type unreliable struct {
 
 func (l *unreliable) Accept() (net.Conn, error) {
 	if l.failures.Add(-1) >= 0 {
-		time.Sleep(time.Duration(l.wait.Load())) //nolint:forbidigo // The clock is fake.
+		pass(time.Duration(l.wait.Load()))
 		return nil, errShut
 	}
 	return l.Listener.Accept()

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"io/fs"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -25,21 +23,13 @@ func TestTheListOfSlowTestsHasExactlyTheTestsThatItsNamesSkip(t *testing.T) {
 		}
 	}
 	declaration := regexp.MustCompile(`(?m)^func (Test\w+)\(`)
-	visit := func(file string, entry fs.DirEntry, err error) error {
-		if slices.Contains([]string{".git", ".ci", "out"}, file) && entry.IsDir() {
-			return fs.SkipDir
-		}
-		if err != nil || !strings.HasSuffix(file, "_test.go") {
-			return err
-		}
+	for _, file := range testFiles(t) {
 		for _, match := range declaration.FindAllStringSubmatch(readCheckout(t, file), -1) {
 			if slices.Contains(names, match[1]) {
 				skipped = append(skipped, "./"+path.Dir(file)+" "+match[1])
 			}
 		}
-		return nil
 	}
-	require.NoError(t, fs.WalkDir(os.DirFS(checkout), ".", visit))
 	require.NotEmpty(t, listed)
 	assert.ElementsMatch(t, listed, skipped, "list A is .ci/slow-tests.txt, and list B the tests")
 }

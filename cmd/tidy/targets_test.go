@@ -110,13 +110,7 @@ func TestSomeTargetTurnsEachOptionalTestOn(t *testing.T) {
 	t.Parallel()
 	makefile, switches := readCheckout(t, "Makefile"), 0
 	scheduled := scheduledRules(makefile, readCheckout(t, ".ci/run"))
-	visit := func(file string, entry fs.DirEntry, err error) error {
-		if slices.Contains([]string{".git", ".ci", "out"}, file) && entry.IsDir() {
-			return fs.SkipDir
-		}
-		if err != nil || !strings.HasSuffix(file, "_test.go") {
-			return err
-		}
+	for _, file := range testFiles(t) {
 		for _, match := range testSwitch.FindAllStringSubmatch(readCheckout(t, file), -1) {
 			switches++
 			rules := scheduled
@@ -126,10 +120,24 @@ func TestSomeTargetTurnsEachOptionalTestOn(t *testing.T) {
 			isSet := slices.Contains(notSwitches, match[1]) || strings.Contains(rules, match[1]+"=")
 			assert.True(t, isSet, "%s reads %s, which neither the gate nor a night sets", file, match[1])
 		}
-		return nil
+	}
+	assert.Positive(t, switches)
+}
+
+// testFiles returns the paths of the checkout's Go tests.
+func testFiles(t *testing.T) (files []string) {
+	t.Helper()
+	visit := func(file string, entry fs.DirEntry, err error) error {
+		if slices.Contains([]string{".git", ".ci", "out"}, file) && entry.IsDir() {
+			return fs.SkipDir
+		}
+		if strings.HasSuffix(file, "_test.go") {
+			files = append(files, file)
+		}
+		return err
 	}
 	require.NoError(t, fs.WalkDir(os.DirFS(checkout), ".", visit))
-	assert.Positive(t, switches)
+	return files
 }
 
 const stepsOfANight = `

@@ -271,3 +271,18 @@ func TestANodeThatOnePeerCannotDialServesAfterARestart(t *testing.T) {
 		assert.Empty(t, w.nodes[2].Status().Blocked)
 	})
 }
+
+// Node 0 cannot dial the new address, and its link to the original never fails.
+func TestAPeerClosesItsConnectionsToTheOriginalOnceTheCopyHasArrived(t *testing.T) {
+	t.Parallel()
+	runWired(t, 3, func(t *testing.T, w *wired) {
+		c := w.clone(2)
+		require.NoError(t, replicate.DeclareCopy(w.configs[c]))
+		require.NoError(t, w.nodes[0].MoveMember(w.ctx, 2, w.at[c]))
+		w.keepLinks([2]int{0, 1}, [2]int{0, 2}, [2]int{1, c})
+		w.start(c)
+		pass(30 * time.Second)
+		assert.True(t, w.commits(0, 10*time.Second), "the peer")
+		assert.False(t, w.commits(2, 10*time.Second), "the original")
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"time"
 
 	"github.com/viewstamp/viewstamp/internal/util/socket"
 )
@@ -123,6 +124,14 @@ func (c *readAheadConn) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 	return n, err
+}
+
+// SetDeadline succeeds if the other end of a pipe has closed, for the same reason as Write.
+func (c *readAheadConn) SetDeadline(deadline time.Time) error {
+	if err := c.suppliedConn.SetDeadline(deadline); !errors.Is(err, io.ErrClosedPipe) {
+		return err
+	}
+	return nil
 }
 
 func (c *readAheadConn) Close() error {

@@ -18,7 +18,7 @@ func meaningIn(all map[string][]byte, module string) string {
 	for name, text := range files {
 		files[name] = withoutComments(text)
 	}
-	return hashFiles(files)
+	return SHA256Of(files)
 }
 
 // withoutComments removes comments, trailing spaces and blank lines from TLA+ text. Every

@@ -60,10 +60,15 @@ func moduleFiles(all map[string][]byte, module string) (map[string][]byte, error
 // The header "spec" of a trace holds SHA256("VSR").
 func SHA256(module string) string {
 	// A node needs only this hash. The shared copy of the files is never freed, so this reads its own.
-	return SHA256Of(readEmbedded(), module)
+	needed, err := moduleFiles(readEmbedded(), module)
+	if err != nil {
+		return ""
+	}
+	return SHA256Of(needed)
 }
 
-func hashFiles(files map[string][]byte) string {
+// SHA256Of is [SHA256] for any module, given the files of it and of all modules that it needs.
+func SHA256Of(files map[string][]byte) string {
 	whole := sha256.New()
 	for _, name := range sortedNames(files) {
 		sum := sha256.Sum256(files[name])

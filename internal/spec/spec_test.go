@@ -59,13 +59,13 @@ func TestSHA256ChangesWithAnyFile(t *testing.T) {
 		files[name] = append(files[name], '\n')
 		changed, err := moduleFiles(files, "VSR")
 		require.NoError(t, err)
-		assert.NotEqual(t, before, hashFiles(changed), name)
+		assert.NotEqual(t, before, SHA256Of(changed), name)
 	}
 	files := Files()
 	files["PartitionLog.tla"] = nil
 	changed, err := moduleFiles(files, "VSR")
 	require.NoError(t, err)
-	assert.Equal(t, before, hashFiles(changed), "a module that VSR does not extend")
+	assert.Equal(t, before, SHA256Of(changed), "a module that VSR does not extend")
 }
 
 func TestFilesBelongToTheCaller(t *testing.T) {

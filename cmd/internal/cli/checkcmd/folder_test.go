@@ -80,6 +80,27 @@ func TestAFolderWithoutCfgsStandsForTheFoldersBelowIt(t *testing.T) {
 	}, got.Spec.SkippedCfgs)
 }
 
+func TestTheHashOfAModuleChangesWithEachModuleThatItImports(t *testing.T) {
+	t.Parallel()
+	hashes := map[string]bool{}
+	for _, limits := range [][2]string{{"2", "0"}, {"3", "0"}, {"2", "1"}} {
+		dir := t.TempDir()
+		writeFiles(t, dir, map[string]string{
+			"M.tla": "---- MODULE M ----\nEXTENDS Naturals,\n  Upper\nLOCAL INSTANCE Lower\nVARIABLE x\n" +
+				"Init == x = Low\nNext == x' = (x + 1) % High\nSmall == x < 3\n====",
+			"Upper.tla": "---- MODULE Upper ----\nHigh == " + limits[0] + "\n====",
+			"Lower.tla": "---- MODULE Lower ----\nLow == " + limits[1] + "\n====",
+			"M.cfg":     "INIT Init NEXT Next INVARIANT Small",
+		})
+		status, text := checkFolder(t, dir, "--no-coverage", "--json")
+		require.Equal(t, cli.StatusPassed, status, text)
+		var got struct{ Spec cli.Spec }
+		require.NoError(t, json.NewDecoder(strings.NewReader(text)).Decode(&got))
+		hashes[got.Spec.Modules["M"]] = true
+	}
+	assert.Len(t, hashes, 3)
+}
+
 func TestALongCfgLeavesTheNextOneItsTime(t *testing.T) {
 	t.Parallel()
 	program.Expect(t, "check --cfg ci-110 --time-per-cfg 1s", cli.StatusUsage, "needs --spec")

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
@@ -58,7 +57,7 @@ func (q *request) check(
 		}
 		saved, err := readModules(q.folder)
 		files[name+".tla"] = saved[name+".tla"]
-		report.Spec.Modules[name] = spec.SHA256Of(files, name)
+		report.Spec.Modules[name] = hashOf(files, name)
 		return err
 	}
 	show := func(progress string) { report.Bar.Show(module+": "+progress, 0, -1) }

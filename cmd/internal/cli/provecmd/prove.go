@@ -234,6 +234,12 @@ func readModules(folder string) (map[string][]byte, error) {
 	return files, nil
 }
 
+// hashOf returns the hash of a module, and of those of the files that it imports.
+func hashOf(files map[string][]byte, module string) string {
+	folder := specdir.Folder{Modules: files}
+	return spec.SHA256Of(folder.FilesOf(module))
+}
+
 func (q *request) run(
 	ctx context.Context, report *cli.Report, files map[string][]byte, modules []string,
 ) (err error) {
@@ -267,7 +273,7 @@ func (q *request) run(
 		report.Spec.Source = q.folder
 	}
 	for _, module := range modules {
-		report.Spec.Modules[module+prove.Suffix] = spec.SHA256Of(files, module+prove.Suffix)
+		report.Spec.Modules[module+prove.Suffix] = hashOf(files, module+prove.Suffix)
 		var mistake error
 		job := runner.NewJob("prove/"+module, prove.Engine, q.command(module),
 			func(ctx context.Context, c *runner.Check) error {

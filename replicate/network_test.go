@@ -139,9 +139,9 @@ func (n *network) carry(source, sink net.Conn, from, to int) {
 		for <-p.due; n.holds(from, to); {
 			pass(100 * time.Millisecond)
 		}
-		if _, err := sink.Write(p.data); err != nil {
-			_ = source.Close()
-		}
+		// If the reader has closed, the other direction ends the connection. It first delivers what that
+		// end has written, such as a refusal, as a socket does.
+		_, _ = sink.Write(p.data)
 	}
 	_, _ = source.Close(), sink.Close()
 }

@@ -70,6 +70,28 @@ func TestBlankNodesWaitUntilTheyAreAdded(t *testing.T) {
 	})
 }
 
+func TestABlankNodeWithTLSJoinsOnlyAClusterOfItsAuthority(t *testing.T) {
+	t.Parallel()
+	runWired(t, 1, func(t *testing.T, w *wired) {
+		other, i := w.foundOther(), w.reserve()
+		w.stop(0, other)
+		w.configs[0].TLS, w.configs[other].TLS = ticketedTLS(), ticketedTLS()
+		w.configs[i].TLS = w.configs[0].TLS
+		w.start(0, other)
+
+		stranger, address := w.nodes[other], w.at[i]
+		go func() { _ = stranger.AddMember(w.ctx, address) }()
+		require.ErrorIs(t, w.waitForCall(i, address, 10*time.Second)(), context.DeadlineExceeded)
+
+		finish, added := w.waitForCall(i, address, time.Minute), make(chan error, 1)
+		go func() { added <- w.nodes[0].AddMember(w.ctx, address) }()
+		require.NoError(t, finish())
+		require.NoError(t, <-added)
+		assert.Equal(t, []string{w.at[0], address}, w.addresses(i))
+		assert.Equal(t, "2", w.submit(i, ""))
+	})
+}
+
 func TestABlankNodeBindsItsOwnAddressWhileItWaitsOnSockets(t *testing.T) {
 	t.Parallel()
 	c := formattedOnSockets[*counter](t, 1)

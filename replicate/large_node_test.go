@@ -87,6 +87,7 @@ type nodeReport struct {
 
 func TestMain(m *testing.M) {
 	if config := os.Getenv(nodeVariable); config == "" {
+		hideLoadFromFakeClocks()
 		os.Exit(m.Run())
 	} else if err := runNode(config); err != nil {
 		log.Fatal(err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/replicate"
 )
@@ -24,6 +25,18 @@ import (
 type wired struct {
 	*cluster[*counter]
 	*network
+}
+
+// hideLoadFromFakeClocks keeps the goroutines of other tests from making a node crowded, which
+// would excuse its late links. On a fake clock, no message waits for a processor.
+func hideLoadFromFakeClocks() {
+	runnable := system.Runnable
+	system.Runnable = func() uint64 {
+		if time.Now().Year() == 2000 { //nolint:forbidigo // Each fake clock begins in that year.
+			return 0
+		}
+		return runnable()
+	}
 }
 
 func addressOf(machine int) string { return fmt.Sprintf("node-%d.invalid:1", machine) }

@@ -1,6 +1,6 @@
 package process
 
-import "runtime/metrics"
+import "github.com/viewstamp/viewstamp/internal/runtime/system"
 
 // crowdGoroutines is how many goroutines must wait for a processor before the process counts as
 // overloaded. Fewer goroutines can delay a heartbeat by 0.1 s only if the process gets too little
@@ -10,8 +10,4 @@ const crowdGoroutines = 256
 
 // Crowded reports whether so many of the process's goroutines are runnable that a peer's message
 // would have to wait for a processor.
-func (*Shard) Crowded() bool {
-	runnable := []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}}
-	metrics.Read(runnable)
-	return runnable[0].Value.Uint64() > crowdGoroutines
-}
+func (*Shard) Crowded() bool { return system.Runnable() > crowdGoroutines }

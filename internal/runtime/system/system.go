@@ -3,6 +3,7 @@ package system
 import (
 	"context"
 	"net"
+	"runtime/metrics"
 
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
@@ -20,3 +21,10 @@ var Disk = func(_ string, opened storage.Disk) storage.Disk { return opened }
 
 // FreeBytes returns the free space of a directory's file system, if the platform reports it.
 var FreeBytes = freeBytes
+
+// Runnable returns how many goroutines of the whole process wait for a processor.
+var Runnable = func() uint64 {
+	runnable := []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}}
+	metrics.Read(runnable)
+	return runnable[0].Value.Uint64()
+}

@@ -111,6 +111,8 @@ func TestMain(m *testing.M) {
 		free := w.now.Load().freeBytes
 		return free, free > 0
 	}
+	// In virtual time no message waits for a processor, so no node may excuse a late link with that.
+	system.Runnable = func() uint64 { return 0 }
 	os.Exit(m.Run())
 }
 

@@ -24,13 +24,26 @@ func (e *Engine) Checkpoint(ctx context.Context) error {
 	return nil
 }
 
+// fullAttempts is how many writes must find the disk full before Checkpoint reports that. After
+// the first, the WAL gives up a spare file, so the second may succeed.
+const fullAttempts = 2
+
+// pastFailures are the failures from before a call of Checkpoint. The call does not report them,
+// because their cause may have ended.
+type pastFailures struct {
+	// snapshot is the error of the last snapshot that had failed, or nil.
+	snapshot *error
+	// fullWrites is how many writes had found the disk full.
+	fullWrites uint64
+}
+
 // awaitCheckpoint asks the host for a checkpoint at each tick, until one covers an op or a snapshot
 // fails.
 func (e *Engine) awaitCheckpoint(c *call, op wire.Op) error {
 	if !e.state.await(c, op) {
 		return c.Err()
 	}
-	earlier := e.space.lastFailure.Load()
+	earlier := pastFailures{e.space.lastFailure.Load(), e.storage.FullWrites()}
 	for {
 		var isCovered bool
 		var failure error
@@ -46,17 +59,17 @@ func (e *Engine) awaitCheckpoint(c *call, op wire.Op) error {
 }
 
 // cover begins a checkpoint, unless one covers the op already. It returns the error of a snapshot
-// that has failed after the earlier one. It runs in the event loop.
-func (e *Engine) cover(op wire.Op, earlier *error) (isCovered bool, failure error) {
+// that has failed after the earlier ones. It runs in the event loop.
+func (e *Engine) cover(op wire.Op, earlier pastFailures) (isCovered bool, failure error) {
 	host := e.group.Host()
 	switch last := e.space.lastFailure.Load(); {
 	case host.Checkpoint().Op >= op:
 		return true, nil
-	case last != earlier:
+	case last != earlier.snapshot:
 		return false, *last
 	case host.Halted():
 		return false, errHalted
-	case e.storage.CheckpointLacksSpace():
+	case e.storage.FullWrites()-earlier.fullWrites >= fullAttempts:
 		return false, storage.ErrFull
 	case e.skipsSnapshot():
 		return false, nil // A checkpoint would release the ops that a peer needs next.

@@ -174,11 +174,12 @@ func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
 	}
 	require.Less(t, jobs, jobsMax, "the queues never pause")
 	require.Equal(t, updates, p.storage.Updates())
-	assert.True(t, p.storage.CheckpointLacksSpace())
+	fullWrites := p.storage.FullWrites()
+	assert.Positive(t, fullWrites)
 
 	p.disk.Limit(0)
 	c.ticks(50)
-	assert.False(t, p.storage.CheckpointLacksSpace())
+	assert.Equal(t, fullWrites, p.storage.FullWrites())
 	assert.Greater(t, p.storage.Updates(), updates)
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -20,6 +21,8 @@ import (
 // stateQueue is the I/O queue of the superblock and of snapshots.
 type stateQueue struct {
 	wake chan struct{}
+	// fullWrites counts the writes that have found the disk full; see [Storage.FullWrites].
+	fullWrites atomic.Uint64
 
 	mu sync.Mutex
 	// changes wait for the next update of the superblock.
@@ -199,6 +202,7 @@ func (l *stateQueue) putBack(changes []stateChange) {
 	defer l.mu.Unlock()
 	l.changes = append(changes, l.changes...)
 	l.full = true
+	l.fullWrites.Add(1)
 }
 
 func (l *stateQueue) updated() {

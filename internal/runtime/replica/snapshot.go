@@ -94,6 +94,9 @@ func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	}
 	directory := datadir.Snapshots(job.group.config.Group)
 	id, err := checkpoint.Write(s.disk, directory, job.snapshot)
+	if errors.Is(err, storage.ErrFull) {
+		s.stateQueue.fullWrites.Add(1)
+	}
 	switch {
 	case errors.Is(err, storage.ErrFull) && (!job.askedForSpace || job.waitsForSpace()):
 		job.askedForSpace = true
@@ -113,13 +116,9 @@ func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	return nil, nil
 }
 
-// CheckpointLacksSpace reports whether a snapshot or a superblock has found the disk full, and
-// waits for the next attempt. Any goroutine may call it.
-func (s *Storage) CheckpointLacksSpace() bool {
-	s.stateQueue.mu.Lock()
-	defer s.stateQueue.mu.Unlock()
-	return s.stateQueue.full
-}
+// FullWrites returns how often a write of a snapshot or of the superblock has found the disk full.
+// Any goroutine may call it.
+func (s *Storage) FullWrites() uint64 { return s.stateQueue.fullWrites.Load() }
 
 // wait requeues a snapshot that found the disk full, and pauses the queue.
 func (l *stateQueue) wait(job *checkpointJob) {

@@ -82,6 +82,7 @@ func TestABlankNodeWithTLSJoinsOnlyAClusterOfItsAuthority(t *testing.T) {
 		stranger, address := w.nodes[other], w.at[i]
 		go func() { _ = stranger.AddMember(w.ctx, address) }()
 		require.ErrorIs(t, w.waitForCall(i, address, 10*time.Second)(), context.DeadlineExceeded)
+		require.Contains(t, w.logOf(other), "certificate signed by unknown authority")
 
 		finish, added := w.waitForCall(i, address, time.Minute), make(chan error, 1)
 		go func() { added <- w.nodes[0].AddMember(w.ctx, address) }()

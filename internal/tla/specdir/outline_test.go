@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/spec"
 )
 
 func TestTheFilesOfAModuleHaveEachFormOfImport(t *testing.T) {
@@ -19,4 +22,14 @@ func TestTheFilesOfAModuleHaveEachFormOfImport(t *testing.T) {
 	}}
 	assert.Equal(t, []string{"Deep.tla", "Limits.tla", "Ops.tla", "Root.tla"},
 		slices.Sorted(maps.Keys(f.FilesOf("Root"))))
+}
+
+// Package spec reads imports by simpler patterns, which must suffice for the embedded modules.
+func TestAnEmbeddedModuleHasTheSameHashInAFolder(t *testing.T) {
+	t.Parallel()
+	f := &Folder{Modules: spec.Files()}
+	require.NotEmpty(t, spec.Modules())
+	for _, module := range spec.Modules() {
+		assert.Equal(t, spec.SHA256(module), spec.SHA256Of(f.FilesOf(module)), module)
+	}
 }
